@@ -1,13 +1,16 @@
 package io.weir.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.weir.cli.Command.Option;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** {@code backup} and {@code restore}. The passphrase never leaves this process. */
@@ -79,7 +82,7 @@ final class BackupCommands {
         // The whole file is verified before anything is sent.
         file.read(line -> {
             outline.add(line);
-            if (!is("usage", line)) {
+            if (!is("usage", line) && !is("rows", line)) {
                 lines.append(line).append('\n');
             }
         });
@@ -91,7 +94,9 @@ final class BackupCommands {
                 "Changes of the configuration:",
                 preview.path("changes"),
                 call.has("dry-run") ? Integer.MAX_VALUE : SHOWN_CHANGES);
-        list(terminal, "The restore would:", preview.path("undone"), Integer.MAX_VALUE);
+        ArrayNode undone = Json.array(Json.list(preview.path("undone")));
+        describe(upload(api, file, "rows", "/v1/restore/rows?dry-run=true"), undone);
+        list(terminal, "The restore would:", undone, Integer.MAX_VALUE);
         int status = call.warn(preview);
         if (call.has("dry-run")) {
             terminal.note("Dry run: nothing was changed.");
@@ -101,15 +106,44 @@ final class BackupCommands {
         JsonNode result = send(api, Api.query("/v1/restore", "plan", Json.text(preview, "plan")), state);
         terminal.note("Revision " + Json.text(result, "revision") + " is live.");
         try {
-            UsageUpload upload = new UsageUpload(api);
-            file.read(upload);
-            upload.flush();
+            upload(api, file, "rows", "/v1/restore/rows");
+            upload(api, file, "usage", "/v1/restore/usage");
         } catch (CliException e) {
-            throw new CliException("all but usage is restored; repeat the restore", e);
+            throw new CliException("stored consumers, quotas or usage are not fully restored; repeat the restore", e);
         }
         terminal.note("Restored " + call.operand(0) + ".");
         int confirmed = call.warn(Json.object().set("missing", result.path("missing")));
         return result.path("warnings").isEmpty() ? confirmed : 1;
+    }
+
+    /** Sends the lines of one kind in batches. */
+    private static Upload upload(Api api, BackupFile file, String kind, String target) {
+        Upload upload = new Upload(api, kind, target);
+        file.read(upload);
+        upload.flush();
+        return upload;
+    }
+
+    private static void describe(Upload preview, ArrayNode undone) {
+        Map<String, Long> rows = preview.sums;
+        BiConsumer<String, String> add = (field, phrase) -> {
+            long count = rows.getOrDefault(field, 0L);
+            if (count > 0) {
+                undone.add(phrase.formatted(count, count == 1 ? "" : "s"));
+            }
+        };
+        long requests = rows.getOrDefault("requestsLowered", 0L);
+        add.accept("consumersDeleted", "delete %d stored consumer%s");
+        add.accept("consumersChanged", "return %d stored consumer%s to earlier keys and fields");
+        add.accept("consumersAdded", "add %d stored consumer%s");
+        preview.regaining.forEach(
+                name -> undone.add("make credentials of the stored consumer " + name + " valid again"));
+        rows.merge("consumersRegaining", (long) -preview.regaining.size(), Long::sum);
+        add.accept("consumersRegaining", "make credentials of %d more stored consumer%s valid again");
+        add.accept(
+                "countsLowered",
+                "set back %d quota count%s, by " + requests + (requests == 1 ? " request" : " requests") + " in all");
+        add.accept("countsRaised", "raise %d quota count%s");
     }
 
     private static JsonNode send(Api api, String target, String lines) {
@@ -178,18 +212,26 @@ final class BackupCommands {
         }
     }
 
-    private static final class UsageUpload implements Consumer<String> {
+    private static final class Upload implements Consumer<String> {
+        private static final int MAX_NAMES = 100;
+
+        final Map<String, Long> sums = new HashMap<>();
+        final List<String> regaining = new ArrayList<>();
         private final Api api;
+        private final String kind;
+        private final String target;
         private final List<String> batch = new ArrayList<>();
         private long characters;
 
-        UsageUpload(Api api) {
+        Upload(Api api, String kind, String target) {
             this.api = api;
+            this.kind = kind;
+            this.target = target;
         }
 
         @Override
         public void accept(String line) {
-            if (is("usage", line)) {
+            if (is(kind, line)) {
                 batch.add(line);
                 characters += line.length();
             }
@@ -200,7 +242,13 @@ final class BackupCommands {
 
         void flush() {
             if (!batch.isEmpty()) {
-                send(api, "/v1/restore/usage", String.join("\n", batch));
+                JsonNode result = send(api, target, String.join("\n", batch));
+                result.properties()
+                        .forEach(field ->
+                                sums.merge(field.getKey(), field.getValue().asLong(), Long::sum));
+                Json.list(result.path("regaining")).stream()
+                        .limit(MAX_NAMES - regaining.size())
+                        .forEach(name -> regaining.add(name.asText()));
             }
             batch.clear();
             characters = 0;

@@ -45,6 +45,7 @@ public final class Cli {
         all.addAll(RolloutCommands.all());
         all.addAll(CredentialCommands.all());
         all.addAll(KeyCommands.all());
+        all.addAll(ConsumerCommands.all());
         all.addAll(BackupCommands.all());
         all.addAll(Completion.all());
         return all;

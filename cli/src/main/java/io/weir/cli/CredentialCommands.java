@@ -12,16 +12,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32;
 
 /** API keys, revocations, admin tokens and certificates. */
 final class CredentialCommands {
-    private static final int KEY_BYTES = 32;
+    private static final String KEY_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    private static final int KEY_LENGTH = 35;
     private static final Option EXPIRES =
             new Option("--expires TIME", "a date, a time (RFC 3339), or from now, such as 90d");
 
@@ -39,6 +40,7 @@ final class CredentialCommands {
                         EXPIRES,
                         new Option("--plan NAME", "sets the consumer's plan"),
                         new Option("--group NAME...", "sets the consumer's groups"),
+                        new Option("--stored", "store a new consumer outside of the configuration"),
                         new Option("--part NAME", "the part that gets a new consumer"),
                         Command.YES,
                         Change.MESSAGE,
@@ -58,7 +60,7 @@ final class CredentialCommands {
                         "NAME",
                         "Prints a new token for the admin API, once.",
                         CredentialCommands::newToken,
-                        new Option("--role viewer|operator|admin", "default: viewer"),
+                        new Option("--role viewer|operator|admin|consumers", "default: viewer"),
                         new Option("--part NAME", "the only part that this admin may change"),
                         EXPIRES,
                         Command.OUTPUT),
@@ -97,15 +99,31 @@ final class CredentialCommands {
         }
     }
 
+    /** The format of docs/consumers.md, which the admin API makes too. */
+    private static String randomKey() {
+        String key = new SecureRandom()
+                .ints(KEY_LENGTH, 0, KEY_LETTERS.length())
+                .mapToObj(index -> KEY_LETTERS.substring(index, index + 1))
+                .collect(Collectors.joining("", "weir_", ""));
+        CRC32 checksum = new CRC32();
+        checksum.update(key.getBytes(UTF_8));
+        return key + HexFormat.of().toHexDigits((int) checksum.getValue());
+    }
+
     private static int addKey(Invocation call) {
-        byte[] random = new byte[KEY_BYTES];
-        new SecureRandom().nextBytes(random);
-        String key = "weir_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        String key = randomKey();
         ObjectNode entry = withExpiry(call, call.fields("name").put("sha256", sha256(key)));
         call.all("scope").forEach(scope -> entry.withArrayProperty("scopes").add(scope));
         String name = call.operand(0);
-        String path = Api.path("config", "consumers", name);
-        Optional<Api.Response> existing = call.api().find(path, Api.JSON);
+        Optional<Api.Response> stored = ConsumerCommands.find(call, name);
+        boolean stores = stored.isPresent()
+                || call.has("stored")
+                || Json.text(call.api().get("/v1/whoami"), "role").equals("consumers");
+        String path = stores ? Api.path("consumers", name) : Api.path("config", "consumers", name);
+        Optional<Api.Response> existing = stores ? stored : call.api().find(path, Api.JSON);
+        if (stores && (call.has("part") || call.has("message"))) {
+            throw call.usage("a stored consumer is not in the configuration: --part and --message do not apply");
+        }
         ObjectNode consumer = call.fields("plan");
         call.all("group").forEach(group -> consumer.withArrayProperty("groups").add(group));
         consumer.putArray("api-keys")
@@ -130,6 +148,9 @@ final class CredentialCommands {
                         call.withQuery(path, "part"),
                         Map.of("Content-Type", Api.JSON, "If-None-Match", "*"),
                         Json.write(consumer));
+        if (stores) {
+            return storeKey(change, key);
+        }
         if ((call.has("plan") || call.has("group")) && !call.has("yes")) {
             JsonNode preview = change.preview();
             if (!preview.path("unknownNames").isEmpty()) {
@@ -148,6 +169,19 @@ final class CredentialCommands {
         call.terminal()
                 .note((existing.isPresent() ? "Added a key to " : "Created the consumer ") + name + " in revision "
                         + Json.text(result, "revision") + ". The key is not shown again.");
+        return call.show(result, key);
+    }
+
+    private static int storeKey(Change change, String key) {
+        Invocation call = change.call();
+        Api.Response response = call.api().send(change.method(), change.target(), change.headers(), change.body());
+        ObjectNode result =
+                Json.object().put("consumer", call.operand(0)).put("key", key).put("sha256", sha256(key));
+        response.header("Weir-Missing")
+                .ifPresent(nodes -> result.putArray("missing").add(nodes));
+        call.terminal()
+                .note((change.method().equals("PATCH") ? "Added a key to" : "Created") + " the stored consumer "
+                        + call.operand(0) + ". The key is not shown again.");
         return call.show(result, key);
     }
 
@@ -224,7 +258,7 @@ final class CredentialCommands {
         }
     }
 
-    private static String sha256(String key) {
+    static String sha256(String key) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8)));
         } catch (NoSuchAlgorithmException e) {

@@ -81,13 +81,19 @@ final class Json {
     }
 
     static String write(JsonNode value) {
+        return write(
+                value,
+                new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                                .withArrayEmptySeparator("")
+                                .withObjectEmptySeparator(""))
+                        .withArrayIndenter(new DefaultIndenter("  ", "\n")));
+    }
+
+    private static String write(JsonNode value, @Nullable DefaultPrettyPrinter layout) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = FACTORY.createGenerator(text)) {
-            generator.setPrettyPrinter(new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                            .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
-                            .withArrayEmptySeparator("")
-                            .withObjectEmptySeparator(""))
-                    .withArrayIndenter(new DefaultIndenter("  ", "\n")));
+            generator.setPrettyPrinter(layout);
             JsonParser tokens = value.traverse();
             tokens.nextToken();
             generator.copyCurrentStructure(tokens);
@@ -95,6 +101,11 @@ final class Json {
             throw new UncheckedIOException(e);
         }
         return text.toString();
+    }
+
+    /** On one line. */
+    static String line(JsonNode value) {
+        return write(value, null);
     }
 
     static String yaml(JsonNode value) {

@@ -14,7 +14,8 @@ final class KeyCommands {
                 new Command(
                         "key list",
                         "CONSUMER",
-                        "Lists a consumer's API keys with their state and last use. The counts are those of 24 hours.",
+                        "Lists a consumer's API keys with their state and last use.\n"
+                                + "The counts are those of 24 hours, or for a stored consumer of today and yesterday.",
                         KeyCommands::list,
                         Command.OUTPUT),
                 new Command(
@@ -26,7 +27,7 @@ final class KeyCommands {
                 new Command(
                         "key delete",
                         "CONSUMER KEY",
-                        "Removes a key from the configuration. Revoke a leaked one first.",
+                        "Removes a key. Revoke a leaked one of the configuration first, because a rollback brings it back.",
                         KeyCommands::delete,
                         Change.options(Command.YES)));
     }
@@ -70,6 +71,17 @@ final class KeyCommands {
         JsonNode key = named(call);
         if (!Json.text(key, "lastUsed").isEmpty()) {
             call.terminal().note("The key was last used at " + Json.text(key, "lastUsed") + ".");
+        }
+        if (ConsumerCommands.find(call, call.operand(0)).isPresent()) {
+            if (call.has("dry-run") || call.has("confirm") || call.has("message")) {
+                throw call.usage(
+                        "a stored consumer is not in the configuration: --dry-run, --confirm and --message do not apply");
+            }
+            String what = "the API key " + Json.text(key, "name") + " of " + call.operand(0);
+            call.approve("delete " + what);
+            return call.show(
+                    call.api().send("DELETE", Api.path("consumers", call.operand(0), "keys", Json.text(key, "sha256"))),
+                    what + " is deleted");
         }
         String path = Api.path("config", "consumers", call.operand(0));
         Api.Response consumer = call.api().send("GET", path, Map.of("Accept", Api.JSON), "");

@@ -216,6 +216,7 @@ enum Kind {
                 UPSTREAMS.list(call).forEach(upstream -> items.addAll(below(upstream, upstream.path("endpoints"))));
                 addProblems(items, call.api().get("/v1/status").path("problems"));
             }
+            case CONSUMERS -> items.addAll(ConsumerCommands.list(call, call.operand(1), () -> fetch(call, target)));
             case VERSIONS -> APIS.list(call).forEach(api -> items.addAll(fetchBelow(call, api)));
             case SESSIONS -> {
                 for (JsonNode upstream : call.api().get("/v1/config/upstreams").path("objects")) {

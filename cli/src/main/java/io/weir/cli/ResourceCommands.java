@@ -45,7 +45,7 @@ final class ResourceCommands {
                 new Command(
                         "delete",
                         "KIND NAME",
-                        "Deletes an object or a part of the configuration, a registration, revocation or token,\n"
+                        "Deletes an object or a part of the configuration, a stored consumer, a registration, revocation or token,\n"
                                 + "an uploaded certificate that is not configured, or the record of a node that was cut off.",
                         call -> delete(call, Kind.of(call.operand(0)), call.operand(1)),
                         Change.options(Command.YES)),
@@ -206,11 +206,27 @@ final class ResourceCommands {
                         .toList());
     }
 
+    private static boolean isConfigured(Invocation call, String path) {
+        try {
+            return call.api().find(path, Api.JSON).isPresent();
+        } catch (CliException e) {
+            if (e.httpStatus() == 403) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
     private static int delete(Invocation call, Kind kind, String name) {
         String configured = Api.path("config", kind.plural(), name);
         String target =
                 switch (kind) {
-                    case ROUTES, UPSTREAMS, CONSUMERS, POLICIES, LISTENERS, APIS, ALERTS, PARTS -> configured;
+                    case ROUTES, UPSTREAMS, POLICIES, LISTENERS, APIS, ALERTS, PARTS -> configured;
+                    // One of both kinds leaves the configuration first.
+                    case CONSUMERS ->
+                        ConsumerCommands.find(call, name).isEmpty() || isConfigured(call, configured)
+                                ? configured
+                                : Api.path("consumers", name);
                     case CERTIFICATES ->
                         call.api().find(configured, Api.JSON).isPresent() ? configured : Api.path("certificates", name);
                     case ENDPOINTS -> RuntimeCommands.Endpoint.of(name).configured();

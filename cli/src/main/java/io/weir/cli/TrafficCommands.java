@@ -241,14 +241,17 @@ final class TrafficCommands {
         if (call.format().equals("csv")) {
             Api.Response csv = call.api().send("GET", target + "&format=csv", Map.of(), "");
             call.terminal().printLines(csv.body());
+            if (csv.header("Weir-Merged").isPresent() && (by.equals("consumer") || call.has("consumer"))) {
+                noteMerged(call);
+            }
             csv.header("Weir-Crashes").ifPresent(crashes -> noteCrashes(call, crashes));
             return call.warn(gaps(csv));
         }
         JsonNode report = call.api().get(target);
-        report.path("crashes")
-                .forEach(crash -> noteCrashes(
-                        call,
-                        Json.text(crash, "node") + " " + Json.text(crash, "from") + "/" + Json.text(crash, "to")));
+        noteCrashes(call, report);
+        if (report.path("merged").asLong() > 0 && (by.equals("consumer") || call.has("consumer"))) {
+            noteMerged(call);
+        }
         if (report.at("/total/unclassified").asLong() > 0) {
             call.terminal()
                     .note("warning: release 0.2.0 counted " + Json.text(report, "total/unclassified")
@@ -263,6 +266,20 @@ final class TrafficCommands {
                     .note(Json.text(report, "total/requests") + " requests from " + Json.text(report, "from") + " to "
                             + Json.text(report, "to"));
         });
+    }
+
+    static void noteCrashes(Invocation call, JsonNode report) {
+        report.path("crashes")
+                .forEach(crash -> noteCrashes(
+                        call,
+                        Json.text(crash, "node") + " " + Json.text(crash, "from") + "/" + Json.text(crash, "to")));
+    }
+
+    /** A bill must not be written from such a report. */
+    private static void noteMerged(Invocation call) {
+        call.terminal()
+                .note(
+                        "warning: the rarest consumers are merged as (other); weir consumer usage has the exact sums of each");
     }
 
     private static void noteCrashes(Invocation call, String crashes) {

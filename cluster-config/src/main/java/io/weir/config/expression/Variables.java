@@ -21,6 +21,8 @@ public final class Variables {
     public static final String CONSUMER = "consumer.name";
     public static final String GROUPS = "consumer.groups";
     public static final String PLAN = "consumer.plan";
+    public static final String EXTERNAL_ID = "consumer.external_id";
+    public static final String METADATA = "consumer.metadata";
     public static final String SCOPES = "consumer.scopes";
     public static final String CLAIMS = "consumer.claims";
     public static final String CREDENTIAL = "consumer.credential";
@@ -39,6 +41,8 @@ public final class Variables {
             CONSUMER,
             GROUPS,
             PLAN,
+            EXTERNAL_ID,
+            METADATA,
             SCOPES,
             CLAIMS,
             CREDENTIAL,
@@ -78,6 +82,8 @@ public final class Variables {
                 Map.entry(Variables.CONSUMER, SimpleType.STRING),
                 Map.entry(Variables.GROUPS, TEXTS),
                 Map.entry(Variables.PLAN, SimpleType.STRING),
+                Map.entry(Variables.EXTERNAL_ID, SimpleType.STRING),
+                Map.entry(Variables.METADATA, MapType.create(SimpleType.STRING, SimpleType.DYN)),
                 Map.entry(Variables.SCOPES, TEXTS),
                 Map.entry(Variables.CLAIMS, MapType.create(SimpleType.STRING, SimpleType.DYN)),
                 Map.entry(Variables.CREDENTIAL, SimpleType.STRING),

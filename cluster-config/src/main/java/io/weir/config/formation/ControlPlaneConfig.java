@@ -13,6 +13,9 @@ public final class ControlPlaneConfig {
     /** Distributed data with this key prefix is written to each node's disk before it is acknowledged. */
     public static final String DURABLE_PREFIX = "durable-";
 
+    /** The setting with the folder for an edge node's copy of the tables. */
+    public static final String TABLES = "pekko.cluster.distributed-data.weir.tables";
+
     private ControlPlaneConfig() {}
 
     /**
@@ -36,6 +39,7 @@ public final class ControlPlaneConfig {
         own.put(
                 "pekko.cluster.distributed-data.durable.lmdb.dir",
                 settings.dataDir().resolve("durable").toAbsolutePath().toString());
+        own.put(TABLES, settings.dataDir().resolve("tables").toAbsolutePath().toString());
         Config ofRole =
                 settings.role() == NodeSettings.Role.EDGE ? SettingLayers.resource("edge.conf") : ConfigFactory.empty();
         Config ofStart = startsAsCore ? ConfigFactory.empty() : SettingLayers.resource("not-core.conf");

@@ -1,7 +1,10 @@
 package io.weir.config.model;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -10,6 +13,8 @@ import java.util.Optional;
  * @param plan the subscription plan, passed to backends
  * @param certificates names, distinguished names or fingerprints of its client certificates
  * @param signatureKeys keys that verify its signed requests
+ * @param externalId its id in another system
+ * @param metadata JSON values
  */
 public record Consumer(
         String name,
@@ -19,8 +24,40 @@ public record Consumer(
         Optional<Basic> basic,
         List<TokenSubject> tokens,
         List<String> certificates,
-        List<SignatureKey> signatureKeys) {
+        List<SignatureKey> signatureKeys,
+        Optional<String> externalId,
+        boolean disabled,
+        Map<String, Object> metadata) {
+    public Consumer(
+            String name,
+            List<String> groups,
+            Optional<String> plan,
+            List<ApiKey> apiKeys,
+            Optional<Basic> basic,
+            List<TokenSubject> tokens,
+            List<String> certificates,
+            List<SignatureKey> signatureKeys) {
+        this(
+                name,
+                groups,
+                plan,
+                apiKeys,
+                basic,
+                tokens,
+                certificates,
+                signatureKeys,
+                Optional.empty(),
+                false,
+                Map.of());
+    }
+
+    public Consumer withApiKeys(List<ApiKey> keys) {
+        return new Consumer(
+                name, groups, plan, keys, basic, tokens, certificates, signatureKeys, externalId, disabled, metadata);
+    }
+
     public Consumer {
+        metadata = metadata.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
         groups = List.copyOf(groups);
         apiKeys = List.copyOf(apiKeys);
         tokens = List.copyOf(tokens);

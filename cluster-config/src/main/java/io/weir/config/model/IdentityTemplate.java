@@ -11,6 +11,8 @@ public record IdentityTemplate(List<Part> parts) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
     private static final Pattern CLAIM = Pattern.compile("claim\\.([\\x21-\\x7e&&[^{}\"]]{1,200})");
 
+    private static final String METADATA = "consumer.metadata.";
+
     /** A literal or a placeholder. */
     public sealed interface Part {
         record Text(String text) implements Part {}
@@ -19,6 +21,9 @@ public record IdentityTemplate(List<Part> parts) {
 
         /** A token claim. */
         record Claim(String name) implements Part {}
+
+        /** A field of the consumer's metadata. */
+        record Metadata(String name) implements Part {}
     }
 
     /** Attributes that every identity has. */
@@ -26,6 +31,7 @@ public record IdentityTemplate(List<Part> parts) {
         NAME("consumer.name"),
         GROUPS("consumer.groups"),
         PLAN("consumer.plan"),
+        EXTERNAL_ID("consumer.external-id"),
         SCOPE("scope");
 
         private final String word;
@@ -72,6 +78,9 @@ public record IdentityTemplate(List<Part> parts) {
                 return Optional.of(new Part.Known(source));
             }
         }
+        if (placeholder.startsWith(METADATA) && placeholder.length() > METADATA.length()) {
+            return Optional.of(new Part.Metadata(placeholder.substring(METADATA.length())));
+        }
         Matcher claim = CLAIM.matcher(placeholder);
         return claim.matches() ? Optional.of(new Part.Claim(claim.group(1))) : Optional.empty();
     }
@@ -85,6 +94,8 @@ public record IdentityTemplate(List<Part> parts) {
                 text.append(plain.text);
             } else if (part instanceof Part.Known known) {
                 text.append('{').append(known.source.word).append('}');
+            } else if (part instanceof Part.Metadata field) {
+                text.append('{').append(METADATA).append(field.name).append('}');
             } else if (part instanceof Part.Claim claim) {
                 text.append("{claim.").append(claim.name).append('}');
             }

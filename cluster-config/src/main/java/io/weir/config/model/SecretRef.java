@@ -15,12 +15,14 @@ public record SecretRef(Kind kind, String name, boolean base64) {
         ENV,
         FILE,
         /** {@code secret:ID}: stored in the cluster by the Kubernetes controller. Its content never changes. */
-        SECRET
+        SECRET,
+        /** A public key, whose PEM text is the name. */
+        TEXT
     }
 
     /** In configuration syntax. */
     @Override
     public String toString() {
-        return EnumNames.of(kind) + ":" + name;
+        return kind == Kind.TEXT ? "PEM text" : EnumNames.of(kind) + ":" + name;
     }
 }

@@ -80,6 +80,8 @@ public record Template(List<Part> parts) {
             CONSUMER_NAME("consumer.name", false),
             CONSUMER_GROUPS("consumer.groups", false),
             CONSUMER_PLAN("consumer.plan", false),
+            CONSUMER_EXTERNAL_ID("consumer.external-id", false),
+            CONSUMER_METADATA("consumer.metadata.", true),
             JWT("jwt.", true),
             REQUEST_HEADER("request.header.", true),
             REQUEST_METHOD("request.method", false),
@@ -132,7 +134,7 @@ public record Template(List<Part> parts) {
 
             /** Whether it describes the consumer. */
             public boolean requiresConsumer() {
-                return this == CONSUMER_NAME || this == CONSUMER_GROUPS || this == CONSUMER_PLAN;
+                return word.startsWith("consumer.");
             }
         }
 

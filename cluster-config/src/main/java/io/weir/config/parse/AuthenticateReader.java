@@ -17,7 +17,8 @@ import java.util.Optional;
 final class AuthenticateReader {
     private static final String BRANCHES = "any-of or all-of, exactly one";
     private static final String TEMPLATE =
-            "text with {consumer.name}, {consumer.groups}, {consumer.plan}, {scope} or {claim.NAME} in it";
+            "text with {consumer.name}, {consumer.groups}, {consumer.plan}, {consumer.external-id},"
+                    + " {consumer.metadata.NAME}, {scope} or {claim.NAME} in it";
     private static final int MAX_DEPTH = 4;
     private static final String OFF = "off";
     private static final String FAILURE_LIMIT = "off, or a mapping such as { failures: 10, per: 1m }";

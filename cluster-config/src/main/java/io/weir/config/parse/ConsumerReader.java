@@ -7,6 +7,7 @@ import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.protocol.http.value.Unicode;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -29,6 +30,9 @@ final class ConsumerReader {
             "a certificate identity: a name such as spiffe://example.com/a, CN=..., or its SHA-256 in hex";
     private static final String CERTIFICATE_NAME = "certificate";
     private static final String USER_NAME = "user name";
+    private static final String EXTERNAL_ID = "external-id";
+    private static final int MAX_METADATA = 2048;
+    private static final String METADATA = "a mapping of at most " + MAX_METADATA + " characters as JSON";
     private static final String USERNAME = "a user name without a colon, at most 100 characters";
 
     /** A colon would end the user name (RFC 7617 §2). */
@@ -81,8 +85,30 @@ final class ConsumerReader {
             fields.reading().checks().unique(CERTIFICATE_NAME, certificate, fields.place("certificates"));
         }
         List<SignatureKey> signatureKeys = signatureKeys(fields);
-        fields.reserved("metadata").end();
-        return new Consumer(name, groups, plan, keys, basic, tokens, certificates, signatureKeys);
+        Optional<String> externalId = fields.value("external-id", ConsumerReader::name, NAME);
+        externalId.ifPresent(id -> fields.reading().checks().unique(EXTERNAL_ID, id, fields.place("external-id")));
+        boolean disabled = fields.flag("disabled", false);
+        Map<String, Object> metadata = metadata(fields);
+        fields.end();
+        return new Consumer(
+                name, groups, plan, keys, basic, tokens, certificates, signatureKeys, externalId, disabled, metadata);
+    }
+
+    private static Map<String, Object> metadata(MappingReader fields) {
+        SyntaxNode tree = fields.tree("metadata");
+        if (tree == null) {
+            return Map.of();
+        }
+        if (!(tree instanceof SyntaxNode.Mapping)) {
+            fields.mistake("metadata", "is " + tree.kind(), METADATA);
+            return Map.of();
+        }
+        String json = JsonValues.text(tree, fields.place("metadata").path(), fields.mistakes());
+        if (json.length() > MAX_METADATA || !StandardCharsets.UTF_8.newEncoder().canEncode(json)) {
+            fields.mistake("metadata", "is too large, or not valid Unicode", METADATA);
+            return Map.of();
+        }
+        return ConsumerJson.metadata(json);
     }
 
     /** Registers a reused consumer for the cross-checks, as {@link #read} would. */
@@ -90,6 +116,7 @@ final class ConsumerReader {
         CrossChecks checks = reading.checks();
         reading.names().declareReused(NameRegistry.Kind.CONSUMER, consumer.name());
         consumer.apiKeys().forEach(key -> checks.apiKey(key.sha256(), ConfigLocation.NOWHERE));
+        consumer.externalId().ifPresent(id -> checks.unique(EXTERNAL_ID, id, ConfigLocation.NOWHERE));
         consumer.basic().ifPresent(basic -> checks.unique(USER_NAME, basic.username(), ConfigLocation.NOWHERE));
         consumer.tokens().forEach(token -> noteSubjects(checks, token, ConfigLocation.NOWHERE));
         consumer.certificates().forEach(name -> checks.unique(CERTIFICATE_NAME, name, ConfigLocation.NOWHERE));
@@ -172,12 +199,19 @@ final class ConsumerReader {
         });
     }
 
+    private static Optional<SecretRef> publicKey(String text) {
+        return text.strip().startsWith("-----BEGIN ") && !text.contains("PRIVATE")
+                ? Optional.of(new SecretRef(SecretRef.Kind.TEXT, text))
+                : ValueParsers.secretRef(text);
+    }
+
     private static SignatureKey signatureKey(MappingReader fields) {
         String id = fields.required("id", SignatureReader::quotable, KEY_ID_TEXT, "");
         SignatureAlgorithm algorithm =
                 fields.required("algorithm", SignatureAlgorithm::of, ALGORITHM, SignatureAlgorithm.ED25519);
         Optional<SecretRef> shared = CredentialReader.secret(fields);
-        Optional<SecretRef> published = fields.value("public-key", ValueParsers::secretRef, ValueParsers.SECRET);
+        Optional<SecretRef> published = fields.value(
+                "public-key", ConsumerReader::publicKey, ValueParsers.SECRET + ", or the PEM text of a public key");
         String wanted = algorithm.isShared() ? "secret" : "public-key";
         String other = algorithm.isShared() ? "public-key" : "secret";
         if (fields.has(other)) {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * a placeholder is returned, so that reading continues and finds further errors.
  */
 public final class MappingReader {
-    private static final Set<String> SECRETS = Set.of("password", "sha256", "secret", "client-secret", "webhook");
+    private static final Set<String> SECRETS =
+            Set.of("password", "sha256", "secret", "client-secret", "webhook", "public-key");
 
     private final ReadContext reading;
     private final Mapping mapping;

@@ -4,6 +4,7 @@ import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.SyntaxNode.ListItemSink;
 import io.weir.config.parse.SyntaxNode.SyntaxException;
 import io.weir.config.size.HeapGuard;
+import io.weir.protocol.http.value.Unicode;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /** The text of one part with its objects, for reading and editing them one by one. Immutable. */
@@ -105,6 +109,28 @@ public final class PartText {
         }
     }
 
+    /** As {@link #with}, for the deletion of many objects. */
+    public Optional<PartText> without(String section, Set<String> names) {
+        List<Item> items = list(section);
+        Set<Integer> indexes = IntStream.range(0, items.size())
+                .filter(i -> names.contains(Unicode.normalize(items.get(i).name)))
+                .boxed()
+                .collect(Collectors.toSet());
+        if (indexes.isEmpty()) {
+            return Optional.of(this);
+        }
+        List<Item> kept = IntStream.range(0, items.size())
+                .filter(i -> !indexes.contains(i))
+                .mapToObj(items::get)
+                .toList();
+        try {
+            return parse(new TextEditor(text()).deleteAll(section, indexes))
+                    .filter(next -> kept.equals(next.list(section)) && hasSameOthers(next, section));
+        } catch (YAMLException | UncheckedIOException | IndexOutOfBoundsException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Edits a copy that has only the object, its neighbours and the ends of the lists. */
     private String edit(String section, int index, Optional<SyntaxNode> value) {
         int[] starts = offsets.starts().getOrDefault(section, new int[0]);
@@ -136,8 +162,11 @@ public final class PartText {
                 && (at >= after.size() || !SyntaxNodes.same(after.remove(at).value(), value.get()))) {
             return false;
         }
-        return before.equals(after)
-                && defaults.equals(next.defaults)
+        return before.equals(after) && hasSameOthers(next, section);
+    }
+
+    private boolean hasSameOthers(PartText next, String section) {
+        return defaults.equals(next.defaults)
                 && SECTIONS.stream()
                         .allMatch(other -> other.equals(section) || list(other).equals(next.list(other)));
     }

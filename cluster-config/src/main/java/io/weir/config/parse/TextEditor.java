@@ -6,9 +6,12 @@ import io.weir.config.parse.SyntaxNode.Sequence;
 import io.weir.config.parse.TextSpan.Style;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.NodeId;
@@ -76,6 +79,35 @@ final class TextEditor {
             splice(at, at, " []");
         }
         return text;
+    }
+
+    /** Deletes many objects, and parses the text once. */
+    String deleteAll(String section, Set<Integer> indexes) {
+        TextSpan list = find(List.of(find(List.of()).indexOf(section)));
+        List<TextSpan> items = list.children();
+        if (list.style() == Style.FLOW) {
+            int first = items.get(0).start();
+            String separator = beginsLine(first) ? "," + newline + text.substring(lineStart(first), first) : ", ";
+            String kept = IntStream.range(0, items.size())
+                    .filter(i -> !indexes.contains(i))
+                    .mapToObj(i ->
+                            text.substring(items.get(i).start(), items.get(i).end()))
+                    .collect(Collectors.joining(separator));
+            return kept.isEmpty()
+                    ? text.substring(0, list.start()) + "[]" + text.substring(list.end())
+                    : text.substring(0, first)
+                            + kept
+                            + text.substring(items.get(items.size() - 1).end());
+        }
+        int at = text.indexOf(':', list.keyEnd()) + 1;
+        StringBuilder kept =
+                new StringBuilder(text.substring(0, at)).append(indexes.size() == items.size() ? " []" : "");
+        for (int index : new TreeSet<>(indexes)) {
+            kept.append(text, at, lineStart(dash(list, index)));
+            int end = lineEnd(items.get(index).end());
+            at = Math.min(text.length(), end + (text.startsWith("\r\n", end) ? 2 : 1));
+        }
+        return kept.append(text, at, text.length()).toString();
     }
 
     /** Rewrites only the fields and items that differ. */

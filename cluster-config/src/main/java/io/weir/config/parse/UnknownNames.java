@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Finds names that are probably misspelled. They are not mistakes, because plans, groups and consumers need no declaration. */
 public final class UnknownNames {
@@ -62,7 +63,17 @@ public final class UnknownNames {
         return lines;
     }
 
-    static List<Warnings.Warning> warnings(GatewayConfig config) {
+    /** A sentence for each of these plans that looks misspelled. */
+    public static List<String> ofPlans(GatewayConfig config, Set<String> plans) {
+        Set<String> known = new UnknownNames(config).plans;
+        return plans.stream()
+                .filter(plan ->
+                        !known.contains(plan) && Suggestion.nearest(plan, known).isPresent())
+                .map(plan -> unnamed("plan", plan, known))
+                .toList();
+    }
+
+    static List<Warnings.Warning> warnings(GatewayConfig config, Predicate<String> isStored) {
         UnknownNames named = new UnknownNames(config);
         List<Warnings.Warning> found = new ArrayList<>();
         Set<String> seen = new HashSet<>(named.plans);
@@ -80,13 +91,17 @@ public final class UnknownNames {
             return found;
         }
         forEachCondition(config, (policy, condition) -> {
-            if (condition instanceof AccessRule.ConsumerNamed consumer && !consumers.contains(consumer.name())) {
+            if (condition instanceof AccessRule.ConsumerNamed consumer
+                    && !consumers.contains(consumer.name())
+                    && !isStored.test(consumer.name())) {
                 found.add(new Warnings.Warning(policy, noConsumer("policy", policy, consumer.name(), consumers)));
             }
         });
         for (Alert alert : config.alerts()) {
             String subject = alert.when().subject();
-            if (alert.when().scope() == Alert.Scope.CONSUMER && !consumers.contains(subject)) {
+            if (alert.when().scope() == Alert.Scope.CONSUMER
+                    && !consumers.contains(subject)
+                    && !isStored.test(subject)) {
                 found.add(new Warnings.Warning("", noConsumer("alert", alert.name(), subject, consumers)));
             }
         }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,10 +48,19 @@ public final class Warnings {
 
     /** One line per warning, in configuration order. The last of each kind counts those omitted. */
     public static List<String> of(GatewayConfig document) {
-        return all(document).stream().map(Warning::text).toList();
+        return of(document, name -> false);
+    }
+
+    /** @param isStored whether there is a consumer of that name outside of the configuration */
+    public static List<String> of(GatewayConfig document, Predicate<String> isStored) {
+        return all(document, isStored).stream().map(Warning::text).toList();
     }
 
     static List<Warning> all(GatewayConfig document) {
+        return all(document, name -> false);
+    }
+
+    private static List<Warning> all(GatewayConfig document, Predicate<String> isStored) {
         List<String> denied = new ArrayList<>();
         if (document.defaults().deniesWithoutRule()) {
             addDenied(document, denied);
@@ -64,7 +74,7 @@ public final class Warnings {
         all.addAll(bounded(ofVariables(document)));
         all.addAll(bounded(ofCredentials(document)));
         all.addAll(bounded(ofStickyCookies(document)));
-        all.addAll(bounded(UnknownNames.warnings(document)));
+        all.addAll(bounded(UnknownNames.warnings(document, isStored)));
         return all;
     }
 

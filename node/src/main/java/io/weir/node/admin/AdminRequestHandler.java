@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /** Authorizes and dispatches admin requests, and writes the audit log. Thread-safe. */
 final class AdminRequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRequestHandler.class);
+
+    private static final Pattern KEY = Pattern.compile("([?&]key=|/keys/weir_)[^&]*");
 
     private final ActorSystem<?> system;
     private final AdminServices ports;
@@ -121,7 +124,10 @@ final class AdminRequestHandler {
             throw found.methods().isEmpty() ? noSuchPath(request) : noSuchMethod(found);
         }
         AdminRole needed = resource.role().orElse(AdminRole.ADMIN);
-        if (!caller.role().includes(needed) && !(caller.isLimited() && resources.acceptsPartTokens(resource))) {
+        boolean managesConsumers = caller.role() == AdminRole.CONSUMERS && resources.acceptsConsumerRole(resource);
+        if (!caller.role().includes(needed)
+                && !managesConsumers
+                && !(caller.isLimited() && resources.acceptsPartTokens(resource))) {
             attempt.markAudited();
             throw roleNeeded(caller, needed);
         }
@@ -136,9 +142,12 @@ final class AdminRequestHandler {
 
     private CompletionStage<HttpResponse> audit(AuditEventBuilder attempt, HttpResponse response) {
         AuditLog.Event event = attempt.event(response.status().intValue(), liveRevision());
-        // Every node logs a new revision separately; dry runs are not logged.
-        boolean isRevision = event.resource().startsWith("/v1/config") && event.outcome() < 400;
-        if (!event.who().isEmpty() && !isRevision) {
+        // Every node logs a new revision separately; dry runs are not logged. Consumers may change thousands of times a
+        // second.
+        boolean isQuiet =
+                (event.resource().startsWith("/v1/config") || event.resource().startsWith("/v1/consumers/"))
+                        && event.outcome() < 400;
+        if (!event.who().isEmpty() && !isQuiet) {
             LOG.info(
                     "admin API: {} {} by {}: {}",
                     event.method(),
@@ -163,8 +172,8 @@ final class AdminRequestHandler {
 
     private static String resourceOf(HttpRequest request) {
         String query = request.getUri().rawQueryString().map(raw -> "?" + raw).orElse("");
-        // The key of a limit can be a credential.
-        return request.getUri().path() + query.replaceAll("([?&]key=)[^&]*", "$1…");
+        // The key of a limit can be a credential, and so can what was mistaken for the name of one.
+        return KEY.matcher(request.getUri().path() + query).replaceAll("$1…");
     }
 
     private static AdminException noSuchPath(HttpRequest request) {

@@ -3,18 +3,20 @@ package io.weir.node.admin;
 import io.weir.config.model.EnumNames;
 import java.util.Optional;
 
-/** Admin API roles. Each includes the permissions of those before it. */
+/** Admin API roles. */
 public enum AdminRole {
     /** Read-only access. */
     VIEWER,
     /** Also operational actions: drain, revoke. */
     OPERATOR,
-    /** Also changes to the configuration, certificates and tokens. */
-    ADMIN;
+    /** Also changes to the configuration, certificates, tokens and consumers. */
+    ADMIN,
+    /** Stored consumers and their keys, and nothing else. */
+    CONSUMERS;
 
     /** Whether this role includes {@code needed}. */
     public boolean includes(AdminRole needed) {
-        return compareTo(needed) >= 0;
+        return this == needed || this == ADMIN || this == OPERATOR && needed == VIEWER;
     }
 
     /** The external name, e.g. {@code viewer}. */

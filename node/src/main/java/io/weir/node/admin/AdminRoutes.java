@@ -9,13 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoint table: method, path, required role, summary and handler. It has a few dozen entries and is searched linearly. */
 public final class AdminRoutes {
     private final List<Resource> resources = new ArrayList<>();
+    private final Map<String, List<String>> paths = new ConcurrentHashMap<>();
     private final Set<Resource> forParts = new HashSet<>();
+    private final Set<Resource> forConsumerRole = new HashSet<>();
 
     /** Handles a request. May throw a {@link AdminException}. */
     public interface Handler {
@@ -79,6 +82,16 @@ public final class AdminRoutes {
         return this;
     }
 
+    /** Opens the endpoint that was added last to {@link AdminRole#CONSUMERS}, which includes no other role. */
+    public AdminRoutes alsoForConsumerRole() {
+        forConsumerRole.add(resources.get(resources.size() - 1));
+        return this;
+    }
+
+    boolean acceptsConsumerRole(Resource resource) {
+        return forConsumerRole.contains(resource);
+    }
+
     boolean acceptsPartTokens(Resource resource) {
         return forParts.contains(resource);
     }
@@ -98,7 +111,7 @@ public final class AdminRoutes {
         Set<String> methods = new TreeSet<>();
         int parameters = Integer.MAX_VALUE;
         for (Resource resource : resources) {
-            Map<String, String> names = match(segments(resource.path), segments);
+            Map<String, String> names = match(paths.computeIfAbsent(resource.path, AdminRoutes::segments), segments);
             // /v1/config/schema is not also /v1/config/{section}.
             if (names == null || names.size() > parameters) {
                 continue;

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.util.ByteString;
@@ -33,6 +34,10 @@ public final class TextBody {
         long said = request.entity().getContentLengthOption().orElse(0);
         if (said > max) {
             throw tooLarge(max);
+        }
+        // Reading it as a stream would cost more than the rest of a small request.
+        if (request.entity() instanceof HttpEntity.Strict whole) {
+            return CompletableFuture.completedFuture(whole.getData());
         }
         return request.entity()
                 .withSizeLimit(max)

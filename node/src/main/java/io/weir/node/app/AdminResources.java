@@ -22,6 +22,9 @@ import io.weir.node.concurrency.HoldService;
 import io.weir.node.configuration.ConfigChanges;
 import io.weir.node.configuration.ConfigResource;
 import io.weir.node.configuration.RouteResource;
+import io.weir.node.consumers.ConsumerResource;
+import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.RegistrationResource;
 import io.weir.node.discovery.RegistrationService;
 import io.weir.node.errors.ClusterErrors;
@@ -86,7 +89,8 @@ public record AdminResources(
         Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
         DiagnosticsResource diagnostics,
         Supplier<NodeResources> held,
-        BackupService backups)
+        BackupService backups,
+        ConsumerStore consumers)
         implements AdminExtension {
 
     @Override
@@ -94,26 +98,28 @@ public record AdminResources(
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         InstantSource clock = InstantSource.system();
         ConfigService config = ports.config();
-        NameCheck names = new NameCheck(config, usage);
+        StoredConsumers stored = consumers.consumers();
+        NameCheck names = new NameCheck(config, usage, stored);
         ConfigResource configuration = new ConfigResource(
                 system,
                 config,
-                new ConfigChanges.Services(ports.cluster(), usage, certificates, revocations),
+                new ConfigChanges.Services(ports.cluster(), usage, certificates, revocations, consumers),
                 blocking);
         List<AdminExtension> all = List.of(
                 configuration,
                 new RouteResource(config),
                 new ClusterResource(ports, health),
                 new VersionResource(config, traffic, usage, clock),
-                new KeysResource(config, revocations, usage, clock),
+                new ConsumerResource(system, consumers, config, blocking),
+                new KeysResource(config, revocations, usage, stored, clock),
                 new LoadResource(calls, recent, held),
                 new UpstreamResource(config, health),
                 new MaintenanceResource(config, maintenance),
                 new ConcurrencyResource(config, holds, calls, clock),
-                new LimitResource(config, limits),
-                new ConsumerLimitsResource(limits, usage),
+                new LimitResource(config, limits, stored),
+                new ConsumerLimitsResource(limits, usage, stored),
                 new SessionResource(config, sessions),
-                new RevocationResource(system, config, revocations, names),
+                new RevocationResource(system, config, revocations, names, stored),
                 new CacheResource(purges, blocking),
                 new TokenResource(system, ports.tokens(), ports.cluster()),
                 new AuditResource(ports.audit()),

@@ -15,6 +15,7 @@ import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.audit.ClusterAudit;
 import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
+import io.weir.node.auth.signature.VerificationKey;
 import io.weir.node.backup.ClusterBackup;
 import io.weir.node.cache.CacheWiring;
 import io.weir.node.certificates.CertificateService;
@@ -30,6 +31,8 @@ import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.Stager;
+import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.discovery.ClusterRegistrations;
@@ -56,7 +59,9 @@ import io.weir.node.status.StatusResource;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
+import io.weir.node.upgrade.OldQuotas;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.DailyUsage;
 import io.weir.node.versions.ClusterTraffic;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.NodeReport;
@@ -100,6 +105,7 @@ final class ControlWiring {
     final ClusterReplays replays;
     final CacheWiring cache;
     final ClusterRegistrations registrations;
+    final StoredConsumers consumers;
     final ClusterUsage usage;
 
     /** Null unless it is enabled, so that none of its classes is loaded. */
@@ -119,10 +125,14 @@ final class ControlWiring {
         this.snapshots = snapshots;
         this.sealing = sealing;
         this.calls = calls;
-        limits = ClusterLimits.start(system);
+        limits = ClusterLimits.start(
+                system, InstantSource.system(), () -> new OldQuotas(system, InstantSource.system()));
         concurrency = new ClusterConcurrency(system);
         sessions = ClusterSessions.start(system, calls, snapshots, settings.dataDir());
         revocations = ClusterRevocations.start(system);
+        ClusterLog log = ClusterLog.get(system);
+        consumers = new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion);
+
         replays = ClusterReplays.start(system);
         cache = CacheWiring.start(system, calls, settings.dataDir(), telemetry);
         traffic = new ClusterTraffic(system, calls, telemetry.versions());
@@ -135,7 +145,11 @@ final class ControlWiring {
         maintenance = ClusterMaintenance.start(system, snapshots.maintenance());
         audit = ClusterAudit.start(system, settings.name(), settings.dataDir());
         usage = new ClusterUsage(
-                settings.dataDir().resolve("usage"), settings.usageMaxBytes(), calls, InstantSource.system());
+                settings.dataDir().resolve("usage"),
+                settings.usageMaxBytes(),
+                calls,
+                InstantSource.system(),
+                Optional.of(new DailyUsage(log, InstantSource.system())));
         usage.start();
         membership.onRemoved(usage::onLost);
         telemetry.observe(usage::forLoop);
@@ -286,7 +300,13 @@ final class ControlWiring {
                         InstantSource.system(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 dataPlane::resources,
-                new ClusterBackup(system, config, revocations, sealing));
+                new ClusterBackup(system, config, revocations, sealing),
+                new ConsumerStore(
+                        consumers,
+                        ConsumerStore.Log.of(ClusterLog.get(system)),
+                        () -> config.live().document().consumers(),
+                        VerificationKey::problem,
+                        system.dispatchers().lookup(DispatcherSelector.blocking())));
         AdminServices ports = new AdminServices(
                 facts,
                 membership.view(),

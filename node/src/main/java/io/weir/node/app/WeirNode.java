@@ -432,7 +432,8 @@ final class WeirNode implements RejoinLoop.Node {
                 providers,
                 control.replays,
                 control.cache.caches(),
-                control.concurrency.limits()));
+                control.concurrency.limits(),
+                control.consumers));
         GatewayStager stager = new GatewayStager(
                 certificates,
                 compiler,
@@ -462,7 +463,7 @@ final class WeirNode implements RejoinLoop.Node {
                 CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, blocking).execute(() -> {
                     Snapshot live = snapshots.current();
                     if (live.revision() == revision) {
-                        Warnings.of(live.document()).forEach(LOG::warn);
+                        Warnings.of(live.document(), control.consumers::has).forEach(LOG::warn);
                     }
                 });
             }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's append-only audit file. Each line is synced when it is written; lines that the disk does not take wait in
+ * This node's append-only audit file. Lines are synced when they are written; lines that the disk does not take wait in
  * memory. The file is rotated by size, and the hash chain continues in the next one. Blocks; used by one thread at a time.
  */
 final class AuditJournal {
@@ -117,7 +118,7 @@ final class AuditJournal {
             throw new IOException(MAX_WAITING + " entries wait for room in " + file);
         }
         waiting.add(line);
-        last = AuditLine.read(line).map(Entry::hash).orElse(last);
+        last = AuditLine.hash(line);
     }
 
     /** Writes the waiting lines. After a failure, the file ends with a complete line and the rest still waits. */
@@ -130,8 +131,17 @@ final class AuditJournal {
             if (completeBytes >= rotateBytes) {
                 rotate();
             }
-            write(waiting.element());
-            waiting.remove();
+            StringBuilder lines = new StringBuilder();
+            int count = 0;
+            for (Iterator<String> next = waiting.iterator();
+                    next.hasNext() && completeBytes + lines.length() < rotateBytes;
+                    count++) {
+                lines.append(next.next()).append('\n');
+            }
+            write(lines.toString());
+            for (; count > 0; count--) {
+                waiting.remove();
+            }
         }
     }
 
@@ -151,8 +161,8 @@ final class AuditJournal {
         channel = append(file);
     }
 
-    private void write(String line) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8));
+    private void write(String lines) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(lines.getBytes(StandardCharsets.UTF_8));
         try {
             while (bytes.hasRemaining()) {
                 writer.write(channel, bytes);

@@ -33,6 +33,11 @@ final class AuditLine {
         }
     }
 
+    /** @param line of {@link #of} */
+    static String hash(String line) {
+        return line.substring(line.length() - END_LENGTH + HASH.length(), line.length() - 2);
+    }
+
     /** Empty if the line is malformed or its hash does not match. */
     static Optional<Entry> read(String line) {
         try {

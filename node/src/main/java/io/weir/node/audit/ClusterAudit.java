@@ -12,15 +12,22 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -45,6 +52,7 @@ public final class ClusterAudit implements AuditLog {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
+    private static final long LINGER_MILLIS = 10;
     private static final int SHARE_OF_REFUSALS = 5;
 
     private final String node;
@@ -55,6 +63,13 @@ public final class ClusterAudit implements AuditLog {
     private final Duration retryAfter;
     private final Semaphore writing = new Semaphore(1, true);
     private final ConcurrentSkipListMap<String, Entry> held = new ConcurrentSkipListMap<>();
+    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** While events overlap, a write waits a moment for more. */
+    private final Executor lingering;
+
+    private volatile boolean overlapping;
     private final SharedEntries entries;
     private long lastMillis;
     private int number;
@@ -69,6 +84,7 @@ public final class ClusterAudit implements AuditLog {
         this.retryAfter = retryAfter;
         this.journal = journal;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.lingering = CompletableFuture.delayedExecutor(LINGER_MILLIS, TimeUnit.MILLISECONDS, blocking);
         this.entries = SharedEntries.start(system, "audit", this::changed);
     }
 
@@ -111,34 +127,55 @@ public final class ClusterAudit implements AuditLog {
 
     @Override
     public CompletionStage<Receipt> append(Event event) {
-        return CompletableFuture.supplyAsync(() -> write(event), blocking)
-                .thenCompose(written -> entries.store(Map.of(written.id(), written.line()))
-                        .thenApply(replicated -> {
-                            if (!replicated) {
-                                entries.publish(written.id(), written.line());
-                            }
-                            return new Receipt(written.id(), replicated);
-                        }))
-                .exceptionally(failure -> {
-                    LOG.error("The change cannot be written to the audit log: {}", event, failure);
-                    return new Receipt("", false);
-                });
+        CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+        waiting.add(new Waiting(event, receipt));
+        if (!scheduled.getAndSet(true)) {
+            (overlapping ? lingering : blocking).execute(this::writeWaiting);
+        }
+        return receipt;
     }
 
-    private record Written(String id, String line) {}
+    private record Waiting(Event event, CompletableFuture<Receipt> receipt) {}
 
-    private Written write(Event event) {
+    /** The events that wait share one sync and one command. */
+    private void writeWaiting() {
+        Map<String, String> lines = new LinkedHashMap<>();
+        IdentityHashMap<Waiting, String> ids = new IdentityHashMap<>();
         writing.acquireUninterruptibly();
+        try {
+            scheduled.set(false);
+            for (int count = waiting.size(); count > 0; count--) {
+                Waiting next = waiting.remove();
+                ids.put(next, add(next.event, lines));
+            }
+            overlapping = ids.size() > 1;
+            flush(false);
+        } finally {
+            writing.release();
+        }
+        (lines.isEmpty() ? CompletableFuture.completedStage(false) : entries.store(lines))
+                .thenAcceptAsync(
+                        replicated -> {
+                            if (!replicated) {
+                                lines.forEach(entries::publish);
+                            }
+                            ids.forEach(
+                                    (one, id) -> one.receipt.complete(new Receipt(id, replicated && !id.isEmpty())));
+                        },
+                        blocking);
+    }
+
+    /** Returns the id; empty if the entry is lost. */
+    private String add(Event event, Map<String, String> lines) {
         try {
             String id = nextId(System.currentTimeMillis());
             String line = AuditLine.of(entry(id, event, journal.last()));
             journal.add(line);
-            flush(false);
-            return new Written(id, line);
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        } finally {
-            writing.release();
+            lines.put(id, line);
+            return id;
+        } catch (IOException | RuntimeException e) {
+            LOG.error("The change cannot be written to the audit log: {}", event, e);
+            return "";
         }
     }
 
@@ -217,7 +254,7 @@ public final class ClusterAudit implements AuditLog {
 
     /**
      * Selects entries to evict, oldest first. Rejected requests go first when they exceed their share, so that
-     * unprivileged clients cannot flush out real changes by failing often. All nodes hold the same entries and so
+     * unprivileged clients cannot flush out real changes by failing often. Changes of consumers are next, beyond half of the entries. All nodes hold the same entries and so
      * evict the same ones.
      *
      * @param max number of entries to retain
@@ -230,6 +267,12 @@ public final class ClusterAudit implements AuditLog {
         held.values().stream()
                 .filter(ClusterAudit::isRefusal)
                 .limit(Math.min(over, beyondShare))
+                .forEach(entry -> gone.add(entry.id()));
+        List<Entry> ofConsumers = held.values().stream()
+                .filter(entry -> !isRefusal(entry) && entry.resource().startsWith("/v1/consumers"))
+                .toList();
+        ofConsumers.stream()
+                .limit(Math.min(over - gone.size(), Math.max(0, ofConsumers.size() - max / 2)))
                 .forEach(entry -> gone.add(entry.id()));
         held.keySet().stream()
                 .filter(id -> !gone.contains(id))

@@ -1,6 +1,7 @@
 package io.weir.node.auth;
 
 import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Secrets;
@@ -14,6 +15,8 @@ public interface AuthPorts {
     Secrets secrets();
 
     Revocations revocations();
+
+    StoredConsumers consumers();
 
     HttpCalls calls();
 

@@ -256,8 +256,8 @@ public final class AuthenticateFilter implements Filter {
 
     /** For a request that is only explained: continues as if the caller had sent valid credentials. */
     public Outcome assume(FilterContext exchange, Identity identity) {
-        if (isRevoked(identity)) {
-            exchange.log().denialReason(DenialReason.REVOKED);
+        if (isRevoked(identity) || identity.consumer().disabled()) {
+            exchange.log().denialReason(isRevoked(identity) ? DenialReason.REVOKED : DenialReason.DISABLED);
             return exchange.deny(UNAUTHENTICATED);
         }
         for (Authenticator authenticator : authenticators) {

@@ -7,6 +7,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.node.auth.BasicAuthenticator.PasswordChecks;
 import io.weir.node.auth.token.SignatureProvider;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.policy.api.BoundedWork;
 import java.lang.ref.WeakReference;
@@ -22,6 +23,7 @@ public final class AuthenticationState {
     private final BoundedWork signatures;
     private final Limiters limiters;
     private final Revocations revocations;
+    private final StoredConsumers stored;
 
     /** An entry exists while the filter of a revision refers to it. */
     private final Cache<Map.Entry<FailedLoginLimit, String>, FailedLoginLimiter> guesses =
@@ -32,6 +34,7 @@ public final class AuthenticationState {
 
     public AuthenticationState(AuthPorts ports) {
         revocations = ports.revocations();
+        stored = ports.consumers();
         passwords = new PasswordChecks(ports.workers());
         signatures = new BoundedWork(ports.workers(), SignatureProvider.MAX_THREADS, MAX_WAITING);
         limiters = ports.limiters();
@@ -40,7 +43,7 @@ public final class AuthenticationState {
     /** Indexes the consumers of a revision. Only those that differ from the previous call are compiled. */
     public ConsumerIndex consumers(List<Consumer> consumers) {
         ConsumerIndex known = previous.get();
-        ConsumerIndex index = known == null ? new ConsumerIndex(consumers, revocations) : known.with(consumers);
+        ConsumerIndex index = known == null ? new ConsumerIndex(consumers, revocations, stored) : known.with(consumers);
         previous = new WeakReference<>(index);
         return index;
     }

@@ -6,14 +6,14 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.node.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.auth.decide.ClientCertificateNames;
+import io.weir.node.consumers.UniqueValue;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.value.Unicode;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 
 /** Makes the authenticator of each kind of credential. */
 final class Authenticators {
@@ -61,17 +61,19 @@ final class Authenticators {
         private static final int MAX = 10_000;
 
         private final Credential.By by;
+        private final ConsumerIndex index;
         private final Map<String, Result> consumers = new HashMap<>();
         private final Cache<X509Certificate, Read> seen =
                 Caffeine.newBuilder().weakKeys().maximumSize(MAX).build();
 
         /** A connection may outlive its certificate. */
-        private record Read(Result result, long endMillis) {}
+        private record Read(Result result, long endMillis, long version) {}
 
         MtlsAuthenticator(Credential.Mtls mtls, ConsumerIndex consumers) {
             by = mtls.by();
+            index = consumers;
             for (Consumer consumer : consumers.all()) {
-                Result known = new Result.ValidCredential(consumers.named(consumer.name(), "mtls"));
+                Result known = new Result.ValidCredential(consumers.configured(consumer.name(), "mtls"));
                 for (String certificate : consumer.certificates()) {
                     this.consumers.put(ClientCertificateNames.declared(by, certificate), known);
                 }
@@ -79,7 +81,7 @@ final class Authenticators {
             if (by == Credential.By.SUBJECT_CN) {
                 for (Consumer consumer : consumers.all()) {
                     this.consumers.putIfAbsent(
-                            consumer.name(), new Result.ValidCredential(consumers.named(consumer.name(), "mtls")));
+                            consumer.name(), new Result.ValidCredential(consumers.configured(consumer.name(), "mtls")));
                 }
             }
         }
@@ -90,24 +92,45 @@ final class Authenticators {
             if (tls == null || tls.clientChain().isEmpty()) {
                 return Result.ABSENT;
             }
-            Read read = seen.get(tls.clientChain().get(0), this::read);
+            X509Certificate certificate = tls.clientChain().get(0);
+            Read read = seen.getIfPresent(certificate);
+            if (read == null || read.version != index.stored().version()) {
+                read = read(certificate);
+                seen.put(certificate, read);
+            }
             return System.currentTimeMillis() <= read.endMillis() ? read.result() : Result.WRONG;
         }
 
         private Read read(X509Certificate certificate) {
+            long version = index.stored().version();
             return new Read(
-                    whose(certificate), certificate.getNotAfter().toInstant().toEpochMilli());
+                    whose(certificate), certificate.getNotAfter().toInstant().toEpochMilli(), version);
         }
 
         private Result whose(X509Certificate certificate) {
-            Set<Result> found = new HashSet<>();
+            Map<String, Result> found = new HashMap<>();
             for (String name : ClientCertificateNames.of(by, certificate)) {
-                Result known = consumers.get(Unicode.normalize(name));
-                if (known != null) {
-                    found.add(known);
+                if (whose(Unicode.normalize(name)) instanceof Result.ValidCredential known) {
+                    found.put(known.identity().consumer().name(), known);
                 }
             }
-            return found.size() == 1 ? found.iterator().next() : Result.WRONG;
+            return found.size() == 1 ? found.values().iterator().next() : Result.WRONG;
+        }
+
+        private Result whose(String name) {
+            UniqueValue value = UniqueValue.certificate(name);
+            Optional<Consumer> stored = index.stored().find(value).filter(owner -> owner.certificates().stream()
+                    .anyMatch(own -> ClientCertificateNames.declared(by, own).equals(name)));
+            if (stored.isPresent()) {
+                return new Result.ValidCredential(index.identity(stored.get(), "mtls", value));
+            }
+            Result configured = consumers.get(name);
+            if (configured != null && !index.isReplaced(configured)) {
+                return configured;
+            }
+            return by == Credential.By.SUBJECT_CN && index.stored().has(name)
+                    ? new Result.ValidCredential(index.named(name, "mtls"))
+                    : Result.WRONG;
         }
 
         @Override
@@ -121,17 +144,19 @@ final class Authenticators {
         static final String METHOD = "anonymous";
 
         private final Result result;
+        private final ConsumerIndex consumers;
 
         AnonymousAuthenticator(Credential.Anonymous anonymous, ConsumerIndex consumers) {
+            this.consumers = consumers;
             result = anonymous
                     .consumer()
-                    .<Result>map(name -> new Result.ValidCredential(consumers.named(name, METHOD)))
+                    .<Result>map(name -> new Result.ValidCredential(consumers.configured(name, METHOD)))
                     .orElse(Result.NOBODY);
         }
 
         @Override
         public Result authenticate(FilterContext exchange, AuthCallback later) {
-            return result;
+            return consumers.current(result);
         }
 
         @Override

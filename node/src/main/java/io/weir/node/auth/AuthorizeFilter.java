@@ -209,6 +209,9 @@ public final class AuthorizeFilter implements Filter {
                             ? null
                             : List.copyOf(identity.consumer().groups());
                 case Variables.PLAN -> identity.consumer().plan();
+                case Variables.EXTERNAL_ID -> identity.consumer().externalId();
+                case Variables.METADATA ->
+                    Claims.forExpression(identity.consumer().metadata());
                 case Variables.SCOPES -> List.copyOf(identity.scopes());
                 case Variables.CLAIMS -> Claims.forExpression(identity.claims());
                 case Variables.CREDENTIAL -> identity.method();

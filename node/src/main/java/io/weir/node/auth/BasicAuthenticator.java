@@ -13,6 +13,7 @@ import io.weir.node.auth.Authenticator.CredentialStripper;
 import io.weir.node.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.auth.decide.BasicCredentials;
 import io.weir.node.auth.decide.Passwords;
+import io.weir.node.consumers.UniqueValue;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.StagingException;
@@ -32,9 +33,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
@@ -57,25 +60,44 @@ final class BasicAuthenticator implements Authenticator {
     private final Map<String, Login> logins = new HashMap<>();
     private final List<Login> hashes = new ArrayList<>();
 
-    private record Login(String hashText, PasswordHash hash, Result known) {}
+    private final ConsumerIndex consumers;
+
+    /** The last login of a stored consumer. Unknown users are checked against it if there is no other. */
+    private volatile @Nullable Login decoy;
+
+    /** @param ofFile its user is whichever consumer has that name */
+    private record Login(String hashText, PasswordHash hash, Result known, boolean ofFile) {}
 
     BasicAuthenticator(Credential.Basic basic, AuthenticatorContext parts) {
         challenge = "Basic realm=\"" + basic.realm() + "\", charset=\"UTF-8\"";
         stripping = parts.stripping();
         checks = parts.state().passwords();
         guesses = parts.guesses();
+        consumers = parts.consumers();
         for (Consumer consumer : parts.consumers().all()) {
-            consumer.basic().ifPresent(own -> add(own, parts.consumers(), consumer.name()));
+            consumer.basic()
+                    .ifPresent(own -> add(own.username(), login(own, consumers.configured(consumer.name(), METHOD))));
         }
         basic.users().ifPresent(file -> addAll(file, parts));
     }
 
-    private void add(Consumer.Basic basic, ConsumerIndex consumers, String consumer) {
+    private static Login login(Consumer.Basic basic, Identity owner) {
         PasswordHash hash = PasswordHash.parse(basic.password())
-                .orElseThrow(() -> new IllegalArgumentException("consumer \"" + consumer + "\" has no password hash"));
-        add(
-                basic.username(),
-                new Login(basic.password(), hash, new Result.ValidCredential(consumers.named(consumer, METHOD))));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "consumer \"" + owner.consumer().name() + "\" has no password hash"));
+        return new Login(basic.password(), hash, new Result.ValidCredential(owner), false);
+    }
+
+    private @Nullable Login find(String username) {
+        UniqueValue user = new UniqueValue(UniqueValue.Kind.USER, username);
+        Consumer stored = consumers.stored().find(user).orElse(null);
+        if (stored != null) {
+            Login login = login(stored.basic().orElseThrow(), consumers.identity(stored, METHOD, user));
+            decoy = login;
+            return login;
+        }
+        Login login = logins.get(username);
+        return login == null || !login.ofFile && consumers.isReplaced(login.known) ? null : login;
     }
 
     private boolean add(String username, Login login) {
@@ -98,6 +120,7 @@ final class BasicAuthenticator implements Authenticator {
     /** Reads an htpasswd file. A user with a consumer's name is that consumer. */
     private void addAll(String file, AuthenticatorContext parts) {
         String text = read(file, parts);
+        Set<String> configured = consumers.all().stream().map(Consumer::name).collect(Collectors.toSet());
         int number = 0;
         for (String line : text.split("\\R", -1)) {
             number++;
@@ -113,10 +136,9 @@ final class BasicAuthenticator implements Authenticator {
                 throw new StagingException(file + ", line " + number
                         + ": is not a user name with a supported hash (expected a line of htpasswd -B)");
             }
-            Identity identity = parts.consumers().find(name) == null
-                    ? parts.consumers().undeclared(name, METHOD)
-                    : parts.consumers().named(name, METHOD);
-            if (!add(name, new Login(hashText, hash, new Result.ValidCredential(identity)))) {
+            Identity identity =
+                    configured.contains(name) ? consumers.configured(name, METHOD) : consumers.undeclared(name, METHOD);
+            if (!add(name, new Login(hashText, hash, new Result.ValidCredential(identity), true))) {
                 throw new StagingException(
                         file + ", line " + number + ": the user \"" + name + "\" has a password already");
             }
@@ -132,7 +154,7 @@ final class BasicAuthenticator implements Authenticator {
         }
         stripping.header(exchange, AUTHORIZATION);
         BasicCredentials sent = BasicCredentials.parse(head.buffer(), (int) (range >>> 32), (int) range);
-        if (sent == null || hashes.isEmpty()) {
+        if (sent == null || hashes.isEmpty() && !consumers.stored().inUse()) {
             return Result.WRONG;
         }
         if (guesses.rejectIfBlocked(exchange, sent.username())) {
@@ -154,7 +176,7 @@ final class BasicAuthenticator implements Authenticator {
         long range = AuthSchemes.find(head, AUTHORIZATION, SCHEME);
         BasicCredentials sent =
                 range < 0 ? null : BasicCredentials.parse(head.buffer(), (int) (range >>> 32), (int) range);
-        if (sent != null && logins.containsKey(sent.username())) {
+        if (sent != null && find(sent.username()) != null) {
             stripping.header(exchange, AUTHORIZATION);
         }
     }
@@ -166,9 +188,14 @@ final class BasicAuthenticator implements Authenticator {
 
     private Result check(FilterContext exchange, BasicCredentials sent, FailedLogin guess, AuthCallback later) {
         Result wrong = new Result.InvalidCredential(guess);
-        Login login = logins.get(sent.username());
-        Login hashed = login == null ? hashes.get(checks.choose(sent.username(), hashes.size())) : login;
-        Result good = login == null ? wrong : login.known;
+        Login login = find(sent.username());
+        Login hashed = login != null
+                ? login
+                : hashes.isEmpty() ? decoy : hashes.get(checks.choose(sent.username(), hashes.size()));
+        if (hashed == null) {
+            return wrong;
+        }
+        Result good = login == null ? wrong : login.ofFile ? consumers.current(login.known) : login.known;
         try {
             CompletableFuture<Boolean> response =
                     checks.check(sent.username(), hashed.hashText, hashed.hash, sent.password());

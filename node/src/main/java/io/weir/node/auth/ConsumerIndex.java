@@ -3,6 +3,8 @@ package io.weir.node.auth;
 import io.weir.config.model.Consumer;
 import io.weir.node.auth.Authenticator.Result;
 import io.weir.node.auth.decide.ApiKeyIndex;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.consumers.UniqueValue;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
@@ -17,20 +19,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/** All consumers of a revision, found by their names and API keys. Thread-safe. */
+/** The consumers of a revision and the stored ones, found by their names and API keys. A stored one replaces a configured one of its name. Thread-safe. */
 public final class ConsumerIndex {
     /** Bounds the hashing work per request; longer keys never match. */
     static final int MAX_KEY_LENGTH = 1024;
 
     private static final String API_KEY = "api-key";
 
-    /** The key is not in the configuration. Only such keys count as failed logins. */
+    /** No consumer has the key. Only such keys count as failed logins. */
     static final Result UNKNOWN = new Result.InvalidCredential(null);
 
     private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
@@ -41,6 +43,12 @@ public final class ConsumerIndex {
     private final Map<Consumer.TokenSubject, ConsumerPlan> bySubject = new HashMap<>();
     private final ApiKeyIndex index;
     private final Key[] keys;
+    private final StoredConsumers stored;
+
+    /** For each configured key, the last version of the stored consumers at which none of them replaced it, plus 1. */
+    private final AtomicLongArray checked;
+
+    private final StoredKeys<Key> recent;
 
     /** @param result returned when the key matches */
     private record Key(
@@ -69,11 +77,18 @@ public final class ConsumerIndex {
     private record Compiled(Consumer consumer, ConsumerPlan plan, List<Key> keys) {}
 
     public ConsumerIndex(List<Consumer> consumers, Revocations revocations) {
-        this(consumers, revocations, Map.of());
+        this(consumers, revocations, StoredConsumers.NONE);
     }
 
-    private ConsumerIndex(List<Consumer> consumers, Revocations revocations, Map<String, Compiled> previous) {
+    ConsumerIndex(List<Consumer> consumers, Revocations revocations, StoredConsumers stored) {
+        this(consumers, revocations, stored, Map.of());
+    }
+
+    private ConsumerIndex(
+            List<Consumer> consumers, Revocations revocations, StoredConsumers stored, Map<String, Compiled> previous) {
         this.revocations = revocations;
+        this.stored = stored;
+        recent = new StoredKeys<>(stored, this::storedKey);
         all = List.copyOf(consumers);
         byName = new HashMap<>(all.size() * 4 / 3 + 1);
         List<Key> found = new ArrayList<>(all.size());
@@ -90,81 +105,179 @@ public final class ConsumerIndex {
         }
         index = new ApiKeyIndex(entries);
         keys = found.toArray(Key[]::new);
+        checked = new AtomicLongArray(keys.length);
     }
 
     /** The index of another revision, which shares the unchanged consumers with this one. */
     ConsumerIndex with(List<Consumer> consumers) {
-        return consumers.equals(all) ? this : new ConsumerIndex(consumers, revocations, byName);
+        return consumers.equals(all) ? this : new ConsumerIndex(consumers, revocations, stored, byName);
     }
 
     private Compiled compile(Consumer consumer) {
-        ConsumerPlan plan = ConsumerPlan.declared(
-                consumer.name(),
-                new LinkedHashSet<>(consumer.groups()),
-                consumer.plan().orElse(""));
-        Identity identity = identity(plan, API_KEY);
+        ConsumerPlan plan = ConsumerPlan.of(consumer);
+        Identity identity = new Identity(
+                plan,
+                API_KEY,
+                Set.of(),
+                Map.of(),
+                IdentityHeaders.lines(plan),
+                revocations.lifetime(Revocations.Kind.CONSUMER, plan.name()));
         return new Compiled(
                 consumer,
                 plan,
                 consumer.apiKeys().stream()
-                        .map(key -> key(key, identity, revocations))
+                        .map(key -> key(key, HexFormat.of().parseHex(key.sha256()), identity))
                         .toList());
     }
 
-    private static Key key(Consumer.ApiKey key, Identity owner, Revocations revocations) {
-        CredentialLifetime credentialLifetime = revocations
-                .lifetime(Revocations.Kind.API_KEY, key.sha256())
-                .until(key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE));
+    private Key key(Consumer.ApiKey key, byte[] hash, Identity owner) {
+        long end = key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
+        Identity identity = new Identity(
+                owner.consumer(),
+                API_KEY,
+                Set.copyOf(key.scopes()),
+                Map.of(),
+                owner.requestLines(),
+                owner.lifetime()
+                        .and(revocations.lifetime(Revocations.Kind.API_KEY, key.sha256()))
+                        .until(end));
         return new Key(
                 owner.consumer(),
                 key.id(),
                 key.sha256(),
-                HexFormat.of().parseHex(key.sha256()),
+                hash,
                 key.notBefore().map(Instant::toEpochMilli).orElse(Long.MIN_VALUE),
-                key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE),
-                new Result.ValidCredential(owner.withScopes(key.scopes()).limitedTo(credentialLifetime)));
+                end,
+                new Result.ValidCredential(identity));
+    }
+
+    private @Nullable Key storedKey(byte[] hash) {
+        Consumer consumer = stored.candidate(hash).orElse(null);
+        if (consumer == null) {
+            return null;
+        }
+        String sha256 = HexFormat.of().formatHex(hash);
+        for (Consumer.ApiKey key : consumer.apiKeys()) {
+            if (key.sha256().equals(sha256)) {
+                return key(key, hash, identity(consumer, API_KEY, new UniqueValue(UniqueValue.Kind.API_KEY, sha256)));
+            }
+        }
+        return null;
+    }
+
+    /** Of a stored consumer. It ends when the consumer is disabled or loses the credential. */
+    Identity identity(Consumer consumer, String method, UniqueValue credential) {
+        ConsumerPlan plan = ConsumerPlan.of(consumer);
+        CredentialLifetime lifetime = new WhileStored(plan.name(), credential);
+        return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), lifetime);
     }
 
     private Identity identity(ConsumerPlan plan, String method) {
-        CredentialLifetime credentialLifetime = revocations.lifetime(Revocations.Kind.CONSUMER, plan.name());
-        return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), credentialLifetime);
+        return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), lifetime(plan));
     }
 
-    /** An identity for a caller that the configuration does not declare. */
+    /** Until the consumer is revoked, or, if it is stored, disabled or deleted. */
+    CredentialLifetime lifetime(ConsumerPlan consumer) {
+        return consumer.declared() && stored.has(consumer.name())
+                ? new WhileStored(consumer.name(), null)
+                : revocations.lifetime(Revocations.Kind.CONSUMER, consumer.name());
+    }
+
+    private final class WhileStored implements CredentialLifetime {
+        private final String name;
+        private final @Nullable UniqueValue credential;
+
+        WhileStored(String name, @Nullable UniqueValue credential) {
+            this.name = name;
+            this.credential = credential;
+        }
+
+        @Override
+        public boolean isRevoked() {
+            return revocations.isRevoked(Revocations.Kind.CONSUMER, name)
+                    || (credential == null ? stored.find(name) : stored.find(credential))
+                            .filter(owner -> owner.name().equals(name) && !owner.disabled())
+                            .isEmpty();
+        }
+
+        @Override
+        public long version() {
+            return revocations.version();
+        }
+    }
+
+    StoredConsumers stored() {
+        return stored;
+    }
+
+    /** An identity for a caller that is no consumer. */
     Identity undeclared(String name, String method) {
         return identity(new ConsumerPlan(name, Set.of(), name.getBytes(StandardCharsets.UTF_8)), method);
     }
 
+    /** Those of the configuration. */
     List<Consumer> all() {
         return all;
     }
 
-    /** The configured consumer with this name, or null. */
-    @Nullable
-    ConsumerPlan find(String name) {
+    /** The consumer with this name, or null. */
+    public @Nullable ConsumerPlan find(String name) {
         Compiled compiled = byName.get(name);
-        return compiled == null ? null : compiled.plan;
+        return stored.find(name).map(ConsumerPlan::of).orElse(compiled == null ? null : compiled.plan);
     }
 
     /** The consumer declared with this issuer and subject, else the one named like the subject, or null. */
     @Nullable
     ConsumerPlan bySubject(String issuer, String subject) {
-        ConsumerPlan declared = bySubject.get(new Consumer.TokenSubject(issuer, subject));
+        ConsumerPlan declared = declared(issuer, subject);
         return declared == null ? find(subject) : declared;
     }
 
     /** Whether a consumer declares this issuer and subject. */
     boolean isDeclared(String issuer, String subject) {
-        return bySubject.containsKey(new Consumer.TokenSubject(issuer, subject));
+        return declared(issuer, subject) != null;
     }
 
-    /** The identity of a declared consumer authenticated by {@code method}. */
-    Identity named(String name, String method) {
-        ConsumerPlan plan = find(name);
-        if (plan == null) {
+    private @Nullable ConsumerPlan declared(String issuer, String subject) {
+        ConsumerPlan configured = bySubject.get(new Consumer.TokenSubject(issuer, subject));
+        return stored.find(UniqueValue.subject(issuer, subject))
+                .map(ConsumerPlan::of)
+                .orElse(configured == null || stored.has(configured.name()) ? null : configured);
+    }
+
+    /** The identity of a consumer of the configuration, even if a stored one replaces it. */
+    Identity configured(String name, String method) {
+        Compiled compiled = byName.get(name);
+        if (compiled == null) {
             throw new IllegalArgumentException("there is no consumer \"" + name + "\"");
         }
-        return identity(plan, method);
+        return new Identity(
+                compiled.plan,
+                method,
+                Set.of(),
+                Map.of(),
+                IdentityHeaders.lines(compiled.plan),
+                revocations.lifetime(Revocations.Kind.CONSUMER, name));
+    }
+
+    /** Whether a stored consumer has the name of this identity. */
+    boolean isReplaced(Result known) {
+        return known instanceof Result.ValidCredential valid
+                && stored.has(valid.identity().consumer().name());
+    }
+
+    /** The identity of whoever has this name now. */
+    Identity named(String name, String method) {
+        ConsumerPlan plan = find(name);
+        return plan == null ? undeclared(name, method) : identity(plan, method);
+    }
+
+    /** For a credential that only names its caller: the same result, or that of the stored consumer with its name. */
+    Result current(Result known) {
+        return known instanceof Result.ValidCredential valid && isReplaced(known)
+                ? new Result.ValidCredential(named(
+                        valid.identity().consumer().name(), valid.identity().method()))
+                : known;
     }
 
     /** Looks up the key in {@code buffer[start, end)}: valid, invalid or {@link #UNKNOWN}. */
@@ -172,11 +285,10 @@ public final class ConsumerIndex {
         if (end - start > MAX_KEY_LENGTH) {
             return Result.WRONG;
         }
-        int found = find(buffer, start, end);
-        if (found == ApiKeyIndex.NOT_FOUND) {
+        Key key = find(buffer, start, end);
+        if (key == null) {
             return UNKNOWN;
         }
-        Key key = keys[found];
         log.apiKey(key.owner, key.id);
         if (isValid(key)) {
             return key.result;
@@ -184,7 +296,7 @@ public final class ConsumerIndex {
         return key.isTimely() ? Result.InvalidCredential.because(DenialReason.REVOKED) : Result.WRONG;
     }
 
-    private int find(byte[] buffer, int start, int end) {
+    private @Nullable Key find(byte[] buffer, int start, int end) {
         Scratch scratch = SCRATCH.get();
         scratch.sha256.update(buffer, start, end - start);
         try {
@@ -192,15 +304,30 @@ public final class ConsumerIndex {
         } catch (DigestException impossible) {
             throw new IllegalStateException(impossible);
         }
-        return index.find(scratch.hash);
+        int found = index.find(scratch.hash);
+        if (!stored.inUse()) {
+            return found == ApiKeyIndex.NOT_FOUND ? null : keys[found];
+        }
+        return found != ApiKeyIndex.NOT_FOUND && !isReplaced(found) ? keys[found] : recent.find(scratch.hash);
     }
 
-    /** Whether the key is configured, valid or not. */
+    private boolean isReplaced(int configured) {
+        long version = stored.version() + 1;
+        if (checked.get(configured) == version) {
+            return false;
+        }
+        Key key = keys[configured];
+        boolean replaced = stored.has(key.owner.name()) || storedKey(key.hash) != null;
+        checked.set(configured, replaced ? 0 : version);
+        return replaced;
+    }
+
+    /** Whether a consumer has the key, valid or not. */
     boolean containsKey(byte[] buffer, int start, int end, boolean encoded) {
         byte[] key = encoded ? SCRATCH.get().key : buffer;
         int from = encoded ? 0 : start;
         int to = encoded ? QueryBytes.decode(buffer, start, end, key) : end;
-        return to >= from && to - from <= MAX_KEY_LENGTH && find(key, from, to) != ApiKeyIndex.NOT_FOUND;
+        return to >= from && to - from <= MAX_KEY_LENGTH && find(key, from, to) != null;
     }
 
     /** Like {@link #byKey} for a percent-encoded key from a query. */
@@ -212,7 +339,7 @@ public final class ConsumerIndex {
 
     /** For a request that is only explained. A declared consumer has the scopes of all its keys. */
     public Identity assumed(String name) {
-        Compiled known = byName.get(name);
+        Compiled known = compiled(name);
         return known == null
                 ? undeclared(name, "jwt")
                 : identity(known.plan, known.keys.isEmpty() ? "jwt" : API_KEY)
@@ -223,8 +350,12 @@ public final class ConsumerIndex {
 
     /** Whether the consumer has API keys, and all of them are revoked or outside their validity. */
     public boolean hasOnlyInvalidKeys(String name) {
-        Compiled known = byName.get(name);
+        Compiled known = compiled(name);
         return known != null && !known.keys.isEmpty() && known.keys.stream().noneMatch(this::isValid);
+    }
+
+    private @Nullable Compiled compiled(String name) {
+        return stored.find(name).map(this::compile).orElse(byName.get(name));
     }
 
     private boolean isValid(Key key) {

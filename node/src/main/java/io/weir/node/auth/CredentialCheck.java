@@ -109,6 +109,9 @@ final class CredentialCheck implements Authenticator.AuthCallback {
         if (filter.isRevoked(known.identity())) {
             return DenialReason.REVOKED;
         }
+        if (known.identity().consumer().disabled()) {
+            return DenialReason.DISABLED;
+        }
         return filter.isAmbiguous(next, exchange.head()) ? DenialReason.REPEATED_CREDENTIAL : null;
     }
 

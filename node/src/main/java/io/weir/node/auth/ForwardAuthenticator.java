@@ -149,9 +149,7 @@ final class ForwardAuthenticator implements Authenticator {
     }
 
     private Identity identity(String name) {
-        return consumers.find(name) == null
-                ? consumers.undeclared(name, "forward-auth")
-                : consumers.named(name, "forward-auth");
+        return consumers.named(name, "forward-auth");
     }
 
     /** Keeps the server's cookies, which may end a session or begin a login. */

@@ -128,10 +128,14 @@ public final class IdentityHeaders {
             if (part instanceof Part.Claim claim) {
                 return claim(identity.claims().get(claim.name()));
             }
+            if (part instanceof Part.Metadata field) {
+                return claim(identity.consumer().metadata().get(field.name()));
+            }
             return switch (((Part.Known) part).source()) {
                 case NAME -> HeaderValueEncoder.value(identity.consumer().name());
                 case GROUPS -> HeaderValueEncoder.list(identity.consumer().groups());
                 case PLAN -> HeaderValueEncoder.value(identity.consumer().plan());
+                case EXTERNAL_ID -> HeaderValueEncoder.value(identity.consumer().externalId());
                 case SCOPE -> HeaderValueEncoder.value(String.join(" ", identity.scopes()));
             };
         }

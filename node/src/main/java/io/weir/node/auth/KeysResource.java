@@ -11,19 +11,26 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.log.RowNames;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
+import io.weir.node.usage.DailyUsage;
 import io.weir.protocol.admin.KeysReport;
 import io.weir.protocol.admin.UsageReport;
+import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -37,9 +44,16 @@ public final class KeysResource implements AdminExtension {
     private final ConfigService config;
     private final RevocationService revocations;
     private final ClusterUsage usage;
+    private final StoredConsumers stored;
     private final InstantSource clock;
 
-    public KeysResource(ConfigService config, RevocationService revocations, ClusterUsage usage, InstantSource clock) {
+    public KeysResource(
+            ConfigService config,
+            RevocationService revocations,
+            ClusterUsage usage,
+            StoredConsumers stored,
+            InstantSource clock) {
+        this.stored = stored;
         this.config = config;
         this.revocations = revocations;
         this.usage = usage;
@@ -49,16 +63,22 @@ public final class KeysResource implements AdminExtension {
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.add(
-                "GET",
-                "/v1/consumers/{name}/keys",
-                AdminRole.VIEWER,
-                "the API keys of a consumer, with state and last use",
-                this::get);
+                        "GET",
+                        "/v1/consumers/{name}/keys",
+                        AdminRole.VIEWER,
+                        "the API keys of a consumer, with state and last use",
+                        this::get)
+                .alsoForConsumerRole();
     }
 
     private CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        String name = call.segment("name");
+        String name = Unicode.normalize(call.segment("name"));
+        Instant now = clock.instant();
+        Optional<Consumer> found = stored.find(name);
+        if (found.isPresent()) {
+            return usage.keys(name, MONTH).thenCompose(uses -> AdminResponses.ok(report(found.get(), now, uses)));
+        }
         List<Consumer> all = ConfigProblems.requireLive(config).document().consumers();
         Consumer consumer = all.stream()
                 .filter(one -> one.name().equals(name))
@@ -69,11 +89,70 @@ public final class KeysResource implements AdminExtension {
                         name,
                         all.stream().map(Consumer::name),
                         "a name of GET /v1/config/consumers"));
-        Instant now = clock.instant();
         return usage.report(query(name, now, MONTH))
                 .thenCompose(month -> usage.stored(query(name, now, Duration.ofDays(1)))
                         .thenApply(day -> report(consumer, now, month, day)))
+                .thenCombine(
+                        usage.keys(name, MONTH).exceptionally(failure -> new ClusterUsage.KeyUses(Map.of(), List.of())),
+                        KeysResource::withLastUse)
                 .thenCompose(AdminResponses::ok);
+    }
+
+    /** From the daily counts alone, because the other tables are slow to search if there are many consumers. */
+    private KeysReport report(Consumer consumer, Instant now, ClusterUsage.KeyUses uses) {
+        List<KeysReport.Key> keys = new ArrayList<>();
+        Map<String, DailyUsage.KeyUse> others = new TreeMap<>(uses.byName());
+        others.remove("");
+        for (Consumer.ApiKey key : consumer.apiKeys()) {
+            others.remove(RowNames.bounded(key.id()));
+            keys.add(key(key, state(consumer, key, now), uses.of(key.id())));
+        }
+        others.forEach((id, use) -> keys.add(key(removed(id), "removed", use)));
+        return new KeysReport(consumer.name(), keys, uses.missing());
+    }
+
+    private static Consumer.ApiKey removed(String id) {
+        return new Consumer.ApiKey("", Optional.of(id), Optional.empty(), Optional.empty(), List.of());
+    }
+
+    private static KeysReport.Key key(Consumer.ApiKey key, String state, DailyUsage.KeyUse use) {
+        return new KeysReport.Key(
+                key.id(),
+                key.sha256(),
+                state,
+                key.scopes(),
+                key.expires().map(Instant::toString).orElse(""),
+                time(use.lastUsed()),
+                time(use.lastDenied()),
+                use.requests(),
+                use.denied());
+    }
+
+    private static String time(long epochSecond) {
+        return epochSecond == 0 ? "" : Instant.ofEpochSecond(epochSecond).toString();
+    }
+
+    /** The other tables lose the rarest consumers. */
+    private static KeysReport withLastUse(KeysReport report, ClusterUsage.KeyUses uses) {
+        BinaryOperator<String> later = BinaryOperator.maxBy(Comparator.naturalOrder());
+        return new KeysReport(
+                report.consumer(),
+                report.keys().stream()
+                        .map(key -> new KeysReport.Key(
+                                key.name(),
+                                key.sha256(),
+                                key.state(),
+                                key.scopes(),
+                                key.expires(),
+                                later.apply(
+                                        key.lastUsed(), time(uses.of(key.name()).lastUsed())),
+                                later.apply(
+                                        key.lastDenied(),
+                                        time(uses.of(key.name()).lastDenied())),
+                                key.requests(),
+                                key.denied()))
+                        .toList(),
+                report.missing());
     }
 
     private static ClusterUsage.Query query(String consumer, Instant now, Duration period) {
@@ -93,11 +172,7 @@ public final class KeysResource implements AdminExtension {
                 .filter(id ->
                         consumer.apiKeys().stream().noneMatch(key -> key.id().equals(id)))
                 .distinct()
-                .forEach(id -> keys.add(key(
-                        new Consumer.ApiKey("", Optional.of(id), Optional.empty(), Optional.empty(), List.of()),
-                        "removed",
-                        month,
-                        day)));
+                .forEach(id -> keys.add(key(removed(id), "removed", month, day)));
         return new KeysReport(consumer.name(), keys, month.missing());
     }
 

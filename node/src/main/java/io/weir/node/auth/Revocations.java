@@ -44,7 +44,7 @@ public interface Revocations {
         return isRevoked(kind, value) ? Long.MAX_VALUE : Long.MIN_VALUE;
     }
 
-    /** Increases with each revocation that this node receives. */
+    /** Increases with each revocation that this node receives, and with each change of a stored consumer. */
     long version();
 
     /** Whether revocations may be missing here. If so, no credential is accepted. */

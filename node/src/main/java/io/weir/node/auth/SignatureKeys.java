@@ -1,10 +1,13 @@
 package io.weir.node.auth;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.auth.signature.VerificationKey;
+import io.weir.node.consumers.UniqueValue;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
@@ -21,13 +24,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of all consumers that one policy accepts, by their ids. They are read when a revision is staged. Immutable,
- * thread-safe.
+ * The keys of all consumers that one policy accepts, by their ids. Those of the configuration are read when a revision is staged. Thread-safe.
  */
 final class SignatureKeys {
+    private static final int MAX_PARSED = 5_000;
+
     private final Map<String, List<Key>> byId = new HashMap<>();
     private final List<Key> all = new ArrayList<>();
     private final Revocations revocations;
+    private final ConsumerIndex consumers;
+    private final Set<SignatureAlgorithm> accepted;
+    private final String method;
+    private final Secrets secrets;
+    private final Cache<SignatureKey, VerificationKey> parsed =
+            Caffeine.newBuilder().maximumSize(MAX_PARSED).build();
+
+    /** The last keys of a stored consumer, in case there are no others. */
+    private volatile List<Key> storedDecoy = List.of();
 
     /** @param known the result that identifies its owner */
     private record Key(String id, VerificationKey key, long notBefore, long expires, Authenticator.Result known) {
@@ -43,17 +56,18 @@ final class SignatureKeys {
      * @throws StagingException if a key is unusable
      */
     SignatureKeys(AuthenticatorContext parts, Set<SignatureAlgorithm> accepted, String method) {
-        ConsumerIndex consumers = parts.consumers();
+        consumers = parts.consumers();
+        secrets = parts.ports().secrets();
+        this.accepted = accepted;
+        this.method = method;
         revocations = parts.ports().revocations();
         for (Consumer consumer : consumers.all()) {
-            Identity owner = consumers.named(consumer.name(), method);
+            Identity owner = consumers.configured(consumer.name(), method);
             for (SignatureKey key : consumer.signatureKeys()) {
                 if (accepted.contains(key.algorithm())) {
-                    add(
-                            key,
-                            read(consumer, key, parts.ports().secrets()),
-                            new Authenticator.Result.ValidCredential(
-                                    owner.withScopes(key.scopes()).limitedTo(lifetime(key))));
+                    Key added = key(key, read(consumer, key, secrets), owner);
+                    byId.computeIfAbsent(key.id(), id -> new ArrayList<>(1)).add(added);
+                    all.add(added);
                 }
             }
         }
@@ -74,15 +88,30 @@ final class SignatureKeys {
         }
     }
 
-    private void add(SignatureKey key, VerificationKey verified, Authenticator.Result known) {
-        Key added = new Key(
+    private Key key(SignatureKey key, VerificationKey verified, Identity owner) {
+        return new Key(
                 key.id(),
                 verified,
                 millis(key.notBefore(), Long.MIN_VALUE),
                 millis(key.expires(), Long.MAX_VALUE),
-                known);
-        byId.computeIfAbsent(key.id(), id -> new ArrayList<>(1)).add(added);
-        all.add(added);
+                new Authenticator.Result.ValidCredential(
+                        owner.withScopes(key.scopes()).limitedTo(lifetime(key))));
+    }
+
+    private List<Key> find(String id) {
+        UniqueValue value = new UniqueValue(UniqueValue.Kind.SIGNATURE_KEY, id);
+        Consumer stored = consumers.stored().find(value).orElse(null);
+        if (stored == null) {
+            List<Key> configured = byId.getOrDefault(id, List.of());
+            return configured.isEmpty() || consumers.isReplaced(configured.get(0).known) ? List.of() : configured;
+        }
+        Identity owner = consumers.identity(stored, method, value);
+        List<Key> keys = stored.signatureKeys().stream()
+                .filter(key -> key.id().equals(id) && accepted.contains(key.algorithm()))
+                .map(key -> key(key, parsed.get(key, absent -> read(stored, key, secrets)), owner))
+                .toList();
+        storedDecoy = keys.isEmpty() ? storedDecoy : keys;
+        return keys;
     }
 
     private static long millis(Optional<Instant> time, long otherwise) {
@@ -91,7 +120,7 @@ final class SignatureKeys {
 
     /** Whether there is a key of that id. */
     boolean contains(String id) {
-        return byId.containsKey(id);
+        return !find(id).isEmpty();
     }
 
     /**
@@ -99,15 +128,15 @@ final class SignatureKeys {
      * equalize timing; their result is discarded.
      */
     Candidates candidates(String id, String algorithm) {
-        List<Key> keys = byId.get(id);
-        List<Key> taken = keys == null ? decoy(id) : keys;
+        List<Key> keys = find(id);
+        List<Key> taken = keys.isEmpty() ? decoy(id) : keys;
         Predicate<Key> suits =
                 key -> algorithm.isEmpty() || key.key().algorithm().word().equals(algorithm);
-        return new Candidates(taken.stream().filter(suits).toList(), keys != null, revocations);
+        return new Candidates(taken.stream().filter(suits).toList(), !keys.isEmpty(), revocations);
     }
 
     private List<Key> decoy(String id) {
-        return all.isEmpty() ? List.of() : List.of(all.get(Math.floorMod(id.hashCode(), all.size())));
+        return all.isEmpty() ? storedDecoy : List.of(all.get(Math.floorMod(id.hashCode(), all.size())));
     }
 
     /** The keys that may have made a signature. */

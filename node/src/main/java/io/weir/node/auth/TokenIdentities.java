@@ -89,8 +89,8 @@ final class TokenIdentities {
                 : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
     }
 
-    private CredentialLifetime lifetime(Map<String, Object> claims, String consumer) {
-        CredentialLifetime credentialLifetime = revocations.lifetime(Revocations.Kind.CONSUMER, consumer);
+    private CredentialLifetime lifetime(Map<String, Object> claims, ConsumerPlan consumer) {
+        CredentialLifetime credentialLifetime = consumers.lifetime(consumer);
         String id = Claims.text(claims, "jti");
         return id.isEmpty()
                 ? credentialLifetime
@@ -103,11 +103,11 @@ final class TokenIdentities {
         Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));
         ConsumerPlan consumerPlan = declared == null
                 ? new ConsumerPlan(subject, groups, subject.getBytes(StandardCharsets.UTF_8))
-                : ConsumerPlan.declared(declared.name(), groups, declared.plan());
+                : declared.withGroups(groups);
         boolean incomplete = mapping.groups()
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();
         ConsumerPlan plan = consumerPlan.knownIn(incomplete ? List.of() : keptGroups);
-        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, plan.name()));
+        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, plan));
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.admin.AdminException;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.protocol.admin.UsageReport.Crash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -16,20 +17,30 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of JSON, with one of its fields. A backup is the head, the entries, the usage and the end, in this order. The field names
+ * One line of JSON, with one of its fields. A backup is the head, the entries, the rows of tables, the usage and the end, in this order. The field names
  * are stored in backup files.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record BackupLine(
-        @Nullable Head head, @Nullable Entry entry, ClusterUsage.@Nullable Counts usage, @Nullable Boolean end) {
+        @Nullable Head head,
+        @Nullable Entry entry,
+        @Nullable TablePage rows,
+        ClusterUsage.@Nullable Counts usage,
+        @Nullable Boolean end) {
     static final int FORMAT = 1;
-    static final BackupLine END = new BackupLine(null, null, null, true);
+    static final BackupLine END = new BackupLine(null, null, null, null, true);
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** @param missing nodes whose latest usage may be missing */
-    record Head(int format, String created, long revision, List<String> missing) {}
+    record Head(
+            int format,
+            String created,
+            long revision,
+            List<String> missing,
+            @Nullable List<String> tables,
+            @Nullable List<Crash> crashes) {}
 
     record Entry(String set, String id, String text) {
         Entry {
@@ -40,15 +51,19 @@ record BackupLine(
     }
 
     static BackupLine of(Head head) {
-        return new BackupLine(head, null, null, null);
+        return new BackupLine(head, null, null, null, null);
     }
 
     static BackupLine of(Entry entry) {
-        return new BackupLine(null, entry, null, null);
+        return new BackupLine(null, entry, null, null, null);
     }
 
     static BackupLine of(ClusterUsage.Counts usage) {
-        return new BackupLine(null, null, usage, null);
+        return new BackupLine(null, null, null, usage, null);
+    }
+
+    static BackupLine of(TablePage rows) {
+        return new BackupLine(null, null, rows, null, null);
     }
 
     ByteString encode() {

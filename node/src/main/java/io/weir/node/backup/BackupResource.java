@@ -10,6 +10,7 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.TextBody;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.log.Row;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.RestoreReport;
 import java.time.Instant;
@@ -18,20 +19,24 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** {@code /v1/backup} and {@code /v1/restore}. Usage may be larger than the heap, so it is streamed out and restored in batches. */
+/** {@code /v1/backup} and {@code /v1/restore}. Tables and usage may be larger than the heap, so they are streamed out and restored in batches. */
 public final class BackupResource implements AdminExtension {
     private static final ContentType LINES = ContentTypes.parse("application/x-ndjson");
 
@@ -59,6 +64,12 @@ public final class BackupResource implements AdminExtension {
         routes.add("POST", "/v1/backup", AdminRole.ADMIN, "exports the cluster's state and usage", this::backup)
                 .addWithBody("POST", "/v1/restore", AdminRole.ADMIN, "restores the state of a backup", this::restore)
                 .addWithBody(
+                        "POST",
+                        "/v1/restore/rows",
+                        AdminRole.ADMIN,
+                        "restores stored consumers and counts of a backup",
+                        this::restoreRows)
+                .addWithBody(
                         "POST", "/v1/restore/usage", AdminRole.ADMIN, "adds usage of a backup", this::restoreUsage);
     }
 
@@ -82,28 +93,71 @@ public final class BackupResource implements AdminExtension {
     private CompletionStage<HttpResponse> backup(AdminRequest call) {
         call.allowQuery();
         requireAvailable();
-        return usage.export().thenCompose(counts -> backups.read().thenApply(sets -> HttpResponse.create()
-                .withEntity(
-                        HttpEntities.createChunked(LINES, lines(sets, counts).map(BackupLine::encode)))
-                .addHeader(AdminResponses.header("Cache-Control", "no-store"))));
+        return usage.export().thenCompose(counts -> backups.read()
+                .thenCombine(backups.tableNames(), (sets, tables) -> HttpResponse.create()
+                        .withEntity(HttpEntities.createChunked(
+                                LINES, lines(sets, tables, counts).map(BackupLine::encode)))
+                        .addHeader(AdminResponses.header("Cache-Control", "no-store"))));
     }
 
-    private static Source<BackupLine, ?> lines(Map<String, Map<String, String>> sets, ClusterUsage.Export counts) {
+    private Source<BackupLine, ?> lines(
+            Map<String, Map<String, String>> sets, List<String> tables, ClusterUsage.Export counts) {
         LoggedRevision revision = LoggedRevision.NONE.after(sets.getOrDefault(LoggedRevision.SET, Map.of()));
         BackupLine.Head head = new BackupLine.Head(
                 BackupLine.FORMAT,
                 Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
                 revision.mark().number(),
-                counts.missing());
+                counts.missing(),
+                tables,
+                counts.crashes());
         return Source.single(BackupLine.of(head))
                 .concat(Source.from(sets.entrySet())
                         .flatMapConcat(set -> Source.from(set.getValue().entrySet())
                                 .map(text -> BackupLine.of(
                                         new BackupLine.Entry(set.getKey(), text.getKey(), text.getValue())))))
+                .concat(Source.from(tables).flatMapConcat(this::pages).map(BackupLine::of))
                 .concat(Source.from(counts.periods())
                         .mapAsync(1, Supplier::get)
                         .mapConcat(found -> found.map(BackupLine::of).stream().toList()))
                 .concat(Source.single(BackupLine.END));
+    }
+
+    private Source<TablePage, NotUsed> pages(String table) {
+        return Source.unfoldAsync(
+                Optional.of(Row.NONE),
+                from -> from.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : backups.read(table, from.get())
+                                .thenApply(page -> Optional.of(
+                                        Pair.create(Optional.of(page.until()).filter(next -> next.length > 0), page))));
+    }
+
+    private CompletionStage<HttpResponse> restoreRows(AdminRequest call) {
+        call.allowQuery("dry-run");
+        boolean dryRun = call.flag("dry-run");
+        requireAvailable();
+        if (dryRun) {
+            call.attempt().changesNothing();
+        }
+        return body(call)
+                .thenComposeAsync(
+                        body -> {
+                            List<TablePage> pages = new ArrayList<>();
+                            BackupLine.read(
+                                    body,
+                                    line -> pages.add(Optional.ofNullable(line.rows())
+                                            .filter(TablePage::intact)
+                                            .orElseThrow(BackupLine::malformed)));
+                            CompletionStage<RestoreReport.Rows> all =
+                                    CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
+                            for (TablePage page : pages) {
+                                all = all.thenCompose(
+                                        sum -> backups.restore(page, dryRun).thenApply(sum::plus));
+                            }
+                            return all;
+                        },
+                        blocking)
+                .thenCompose(AdminResponses::ok);
     }
 
     private CompletionStage<HttpResponse> restore(AdminRequest call) {
@@ -112,7 +166,9 @@ public final class BackupResource implements AdminExtension {
         requireAvailable();
         return body(call)
                 .thenApplyAsync(BackupResource::parse, blocking)
-                .thenCompose(backup -> backups.restore(backup, call.caller(), dryRun, call.query("plan")))
+                .thenCompose(backup -> backups.restore(backup, call.caller(), dryRun, call.query("plan"))
+                        .thenCompose(report -> usage.restoreCrashes(dryRun ? List.of() : backup.crashes())
+                                .thenApply(done -> report)))
                 .thenApply(report -> {
                     call.attempt()
                             .changed(Stream.concat(report.undone().stream(), report.changes().stream())
@@ -143,7 +199,12 @@ public final class BackupResource implements AdminExtension {
         if (head == null || head.format() != BackupLine.FORMAT) {
             throw BackupLine.malformed();
         }
-        return new BackupService.Backup(head.created(), head.revision(), sets);
+        return new BackupService.Backup(
+                head.created(),
+                head.revision(),
+                sets,
+                Objects.requireNonNullElse(head.tables(), List.of()),
+                Objects.requireNonNullElse(head.crashes(), List.of()));
     }
 
     private CompletionStage<HttpResponse> restoreUsage(AdminRequest call) {

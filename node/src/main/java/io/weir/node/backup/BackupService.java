@@ -2,14 +2,22 @@ package io.weir.node.backup;
 
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.protocol.admin.RestoreReport;
+import io.weir.protocol.admin.UsageReport.Crash;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Reads and restores the entries of the replicated log, by set and id. Thread-safe, never blocks. */
+/** Reads and restores the entries of the replicated log, by set and id, and its tables. Thread-safe, never blocks. */
 public interface BackupService {
     /** Whether a member runs release 0.3.0, so that there is no log yet. */
     boolean hasPredecessor();
+
+    CompletionStage<List<String>> tableNames();
+
+    CompletionStage<TablePage> read(String table, byte[] from);
+
+    CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun);
 
     /** The entries that belong in a backup. */
     CompletionStage<Map<String, Map<String, String>>> read();
@@ -18,7 +26,12 @@ public interface BackupService {
     CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved);
 
-    record Backup(String created, long revision, Map<String, Map<String, String>> sets) {
+    record Backup(
+            String created,
+            long revision,
+            Map<String, Map<String, String>> sets,
+            List<String> tables,
+            List<Crash> crashes) {
         @Override
         public String toString() {
             return "the backup of " + created;

@@ -15,10 +15,11 @@ import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.Members;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
+import io.weir.node.log.Rows;
+import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.RestoreReport;
@@ -39,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -49,25 +49,26 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  */
 public final class ClusterBackup implements BackupService {
     /** A command may have many megabytes. */
-    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
+    static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
     private static final int ATTEMPTS = 3;
-    private static final String REPEAT = "A part of the backup may have been restored; repeat the restore.";
+    static final String REPEAT = "A part of the backup may have been restored; repeat the restore.";
 
-    private final ActorSystem<?> system;
     private final ClusterLog log;
     private final ConfigService config;
     private final RevocationService revocations;
     private final Sealer sealer;
     private final Executor blocking;
+    private final TableBackup tables;
 
     public ClusterBackup(ActorSystem<?> system, ConfigService config, RevocationService revocations, Sealer sealer) {
-        this.system = system;
+
         this.config = config;
         this.revocations = revocations;
         this.sealer = sealer;
         log = ClusterLog.get(system);
         blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        tables = new TableBackup(log, blocking);
     }
 
     @Override
@@ -81,30 +82,39 @@ public final class ClusterBackup implements BackupService {
     }
 
     private Map<String, Map<String, String>> saved(Map<String, Map<String, String>> live) {
-        Set<Long> running = running();
+
         Map<String, Map<String, String>> saved = new TreeMap<>();
         live.forEach((set, texts) -> {
-            Map<String, String> kept = new TreeMap<>(
-                    set.startsWith(RestorePlan.QUOTAS)
-                            ? Map.of(QuotaCounts.SHEET, QuotaCounts.sum(texts, running, System.currentTimeMillis()))
-                            : texts);
+            Map<String, String> kept = new TreeMap<>(texts);
             kept.entrySet().removeIf(entry -> entry.getValue().isEmpty() || !RestorePlan.isSaved(set, entry.getKey()));
             saved.put(set, kept);
         });
         return saved;
     }
 
-    private Set<Long> running() {
-        return Members.of(system).reachable().stream()
-                .map(member -> member.uniqueAddress().longUid())
-                .collect(Collectors.toSet());
+    @Override
+    public CompletionStage<List<String>> tableNames() {
+        return tables.names();
+    }
+
+    @Override
+    public CompletionStage<TablePage> read(String table, byte[] from) {
+        return tables.read(table, from);
+    }
+
+    @Override
+    public CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
+        return tables.restore(page, dryRun);
     }
 
     @Override
     public CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
         return log.readAll()
-                .thenApplyAsync(live -> new Restore(live, backup, caller, dryRun), blocking)
+                .thenCombineAsync(
+                        log.tableNames(),
+                        (live, names) -> new Restore(live, backup, caller, dryRun).emptying(names, backup),
+                        blocking)
                 .thenCompose(restore -> restore.run(approved));
     }
 
@@ -119,14 +129,14 @@ public final class ClusterBackup implements BackupService {
 
         private final List<String> undone = new ArrayList<>();
         private final List<String> changes = new ArrayList<>();
+        private final List<Rows> drops = new ArrayList<>();
 
         /** Changes nothing. Blocks. */
         Restore(Map<String, Map<String, String>> live, Backup backup, AdminCaller caller, boolean dryRun) {
             this.dryRun = dryRun;
             origin = new ConfigService.Origin(
                     caller.name(), "restored revision " + backup.revision() + " from " + backup, false);
-            RestorePlan.Target target =
-                    new RestorePlan.Target(sealer, caller.name(), running(), System.currentTimeMillis());
+            RestorePlan.Target target = new RestorePlan.Target(sealer, caller.name());
             String text;
             try {
                 plan = new RestorePlan(live, backup.sets(), target);
@@ -144,6 +154,20 @@ public final class ClusterBackup implements BackupService {
             undone.addAll(plan.undoneAccess);
             next.ifPresent(wanted -> compare(wanted.document(), backup));
             undone.addAll(plan.undoneOther);
+        }
+
+        /** No page of the backup would set back the quotas of a period that it does not have. */
+        Restore emptying(List<String> live, Backup backup) {
+            for (String table : live) {
+                if (QuotaRows.isTable(table) && !backup.tables().contains(table)) {
+                    drops.add(Rows.of(table, Rows.Op.DROP, List.of()));
+                    undone.add("delete the quota counts of the period that ends at " + QuotaRows.end(table));
+                }
+            }
+            if (!drops.isEmpty()) {
+                plan.afterRevision.add(QuotaRows.reset());
+            }
+            return this;
         }
 
         /** As in a rollback to a revision, a pending change counts as confirmed, and no old rollout starts again. */
@@ -194,7 +218,7 @@ public final class ClusterBackup implements BackupService {
                             ? CompletableFuture.completedFuture(outcome)
                             : write(removalOf(plan.beforeRevision)).thenApply(done -> outcome))
                     .thenApply(this::accepted)
-                    .thenCompose(accepted -> write(Command.of(plan.afterRevision))
+                    .thenCompose(accepted -> write(new Command(List.of(), plan.afterRevision, drops))
                             // An empty command only collects the confirmations.
                             .thenCompose(done -> log.writeAndReport(Command.of(List.of())))
                             .thenApply(ReplicationResult::missing)

@@ -4,6 +4,7 @@ import io.weir.node.admin.AdminTokens;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Change;
+import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.tokens.ClusterTokens;
@@ -17,14 +18,20 @@ import java.util.TreeSet;
 /** What a restore changes in the log, apart from the configuration. A set without a rule here becomes that of the backup. Pure. */
 final class RestorePlan {
     static final String REVOCATIONS = "revocations";
-    static final String QUOTAS = Change.UNFOLLOWED + "quota-";
 
     private static final String TOKENS = "admin-tokens";
     private static final String VAULT = "vault";
 
     /** These describe the running nodes, expire within minutes, or are read again from their source. */
-    private static final Set<String> TRANSIENT =
-            Set.of("cut-off", "dns", "holds", "kubernetes-pods", "kubernetes-secrets", "purges", "registrations");
+    private static final Set<String> TRANSIENT = Set.of(
+            "cut-off",
+            "dns",
+            "holds",
+            "kubernetes-pods",
+            "kubernetes-secrets",
+            "purges",
+            "registrations",
+            QuotaRows.GRANTS);
 
     /** Only missing entries are added: renewed certificates, issued cookies, current alerts and what has happened since stay. */
     private static final Set<String> ONLY_ADDED = Set.of(VAULT, "alerts", "audit", "cookie-keys", "error-notes");
@@ -40,54 +47,31 @@ final class RestorePlan {
     final List<String> warnings = new ArrayList<>();
 
     private final Target target;
-    private long loweredCounts;
-    private long loweredRequests;
-    private long raisedCounts;
 
-    /**
-     * @param caller keeps its admin token
-     * @param running the runs of the reachable nodes
-     */
-    record Target(Sealer sealer, String caller, Set<Long> running, long nowMillis) {}
+    /** @param caller keeps its admin token */
+    record Target(Sealer sealer, String caller) {}
 
     RestorePlan(Map<String, Map<String, String>> live, Map<String, Map<String, String>> backup, Target target) {
         this.target = target;
         for (String set : union(live, backup)) {
             Map<String, String> now = live.getOrDefault(set, Map.of());
             Map<String, String> saved = backup.getOrDefault(set, Map.of());
-            if (set.startsWith(QUOTAS)) {
-                planCounts(set, now, saved);
-            } else if (!set.equals(LoggedRevision.SET)) {
+            if (!set.equals(LoggedRevision.SET)) {
                 planEntries(set, now, saved);
             }
         }
-        if (loweredCounts > 0) {
-            undoneOther.add("set back " + count(loweredCounts, "quota count", "quota counts") + ", by "
-                    + count(loweredRequests, "request", "requests") + " in all");
-        }
-        if (raisedCounts > 0) {
-            undoneOther.add("raise " + count(raisedCounts, "quota count", "quota counts"));
-        }
     }
 
-    /** The tokens of nodes belong to their files, and so to one cluster. */
+    /** The tokens of nodes belong to their files, and so to one cluster. Counted sheets of release 0.3.0 are in the tables. */
     static boolean isSaved(String set, String id) {
-        return !TRANSIENT.contains(set) && !(set.equals(TOKENS) && id.startsWith(AdminTokens.NODE_ID));
+        return !TRANSIENT.contains(set)
+                && !set.startsWith(Change.UNFOLLOWED + "counted-")
+                && !(set.equals(TOKENS) && id.startsWith(AdminTokens.NODE_ID));
     }
 
     /** If so, nodes cannot try the configuration in a dry run. */
     boolean addsToVault() {
         return beforeRevision.stream().anyMatch(change -> change.set().equals(VAULT));
-    }
-
-    private void planCounts(String set, Map<String, String> now, Map<String, String> saved) {
-        QuotaCounts.Correction correction = QuotaCounts.correct(now, saved, target.running, target.nowMillis);
-        if (!correction.sheet().equals(now.getOrDefault(QuotaCounts.SHEET, ""))) {
-            afterRevision.add(Change.put(set, QuotaCounts.SHEET, correction.sheet()));
-        }
-        loweredCounts += correction.lowered();
-        loweredRequests += correction.requests();
-        raisedCounts += correction.raised();
     }
 
     private void planEntries(String set, Map<String, String> now, Map<String, String> saved) {

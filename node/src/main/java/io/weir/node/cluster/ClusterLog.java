@@ -1,16 +1,25 @@
 package io.weir.node.cluster;
 
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
-import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Frame;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Loop;
 import io.weir.node.log.Position;
 import io.weir.node.log.Removal;
+import io.weir.node.log.Row;
+import io.weir.node.log.Rows;
+import io.weir.node.log.Table;
+import io.weir.node.log.TableFiles;
+import io.weir.node.log.Tables;
 import io.weir.node.support.ReplicationResult;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +49,7 @@ public final class ClusterLog implements Extension {
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** For changes that nobody waits for. They outlast a short isolation. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    public static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final int NEVER = -1;
     private static final ExtensionId<ClusterLog> ID = new ExtensionId<>() {
@@ -54,12 +63,15 @@ public final class ClusterLog implements Extension {
     final LogClient client;
     private final ActorSystem<?> system;
     private final ActorRef<Runnable> actor;
+    private final TableFiles copies;
     /** How long members may take to confirm a change. */
     private final Duration confirmWithin;
 
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private final AtomicInteger absences = new AtomicInteger();
     private volatile Consumer<Frame.ToServer> server = frame -> {};
+    private volatile Supplier<Optional<Tables>> voters = Optional::empty;
+
     /** The number of absences before the last successful catch-up. */
     private volatile int covered = NEVER;
 
@@ -81,7 +93,14 @@ public final class ClusterLog implements Extension {
                 created.join().receive(toClient);
             }
         });
-        client = new LogClient(new Host(), new ActorLoop(), network, new SecureRandom());
+        copies = new TableFiles(
+                Path.of(system.settings().config().getString(ControlPlaneConfig.TABLES)), tableMemory(system));
+        try {
+            copies.open();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        client = new LogClient(new Host(), new ActorLoop(), network, copies, new SecureRandom());
         created.complete(client);
         Members.onChange(system, this::checkConnection);
         if (!Members.of(system).isCore()) {
@@ -94,6 +113,10 @@ public final class ClusterLog implements Extension {
                         connect();
                     }));
         }
+    }
+
+    static int tableMemory(ActorSystem<?> system) {
+        return Math.toIntExact(system.settings().config().getBytes("pekko.cluster.distributed-data.weir.table-memory"));
     }
 
     /** The first call starts it; make it before the node joins. */
@@ -123,11 +146,67 @@ public final class ClusterLog implements Extension {
     }
 
     private CompletableFuture<Optional<Position>> propose(Command command, Duration timeout) {
+        return whenWritable(command, timeout).thenApply(result -> result.map(LogClient.Written::position));
+    }
+
+    private CompletableFuture<Optional<LogClient.Written>> whenWritable(Command command, Duration timeout) {
         return writable.isDone()
-                ? client.write(command, timeout)
+                ? client.claim(command, timeout)
                 : writable.copy()
                         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenCompose(open -> client.write(command, timeout));
+                        .thenCompose(open -> client.claim(command, timeout));
+    }
+
+    /** As {@link #write}, for a command with rows. Release 0.3.0 has no tables, so it waits for the log. */
+    public CompletionStage<Optional<LogClient.Written>> writeRows(Command command, Duration timeout) {
+        return withMajority(() -> whenWritable(command, timeout));
+    }
+
+    /** This node's copy of a followed table. Do not keep it. */
+    public Table table(String name) {
+        return client.table(name);
+    }
+
+    /** See {@link LogClient#tableVersion}. */
+    public long tableVersion() {
+        return client.tableVersion();
+    }
+
+    /** All tables, as far as this node has applied the log. Empty on an edge node. */
+    public Optional<Tables> votersTables() {
+        return voters.get();
+    }
+
+    /** See {@link LogClient#get}. */
+    public CompletionStage<LogClient.Selection> get(String table, List<byte[]> keys) {
+        return withMajority(() -> client.get(table, keys, TIMEOUT));
+    }
+
+    /** See {@link LogClient#scan}. */
+    public CompletionStage<List<Row>> scan(String table, byte[] from, int limit) {
+        return withMajority(() -> client.scan(table, from, limit, TIMEOUT)).thenApply(LogClient.Selection::rows);
+    }
+
+    public CompletionStage<List<String>> tableNames() {
+        return withMajority(() -> client.names(true, TIMEOUT));
+    }
+
+    public CompletionStage<List<String>> unfollowedSets() {
+        return withMajority(() -> client.names(false, TIMEOUT));
+    }
+
+    /** Removes the {@link Table#expiring} tables whose time has passed. Whoever starts such a table calls this, so no timer is needed. */
+    public void dropExpired(Instant now) {
+        tableNames()
+                .thenApply(names -> names.stream()
+                        .filter(name -> Table.expiry(name) < now.getEpochSecond())
+                        .map(name -> Rows.of(name, Rows.Op.DROP, List.of()))
+                        .toArray(Rows[]::new))
+                .thenAccept(drops -> {
+                    if (drops.length > 0) {
+                        writeRows(Command.of(drops), TIMEOUT);
+                    }
+                });
     }
 
     /** Does not wait, and may be lost. */
@@ -147,8 +226,8 @@ public final class ClusterLog implements Extension {
                 .exceptionally(failure -> new ReplicationResult(List.of(), List.of(), false));
     }
 
-    /** A node that joins later catches up before it serves. */
-    private CompletionStage<ReplicationResult> report(Position position) {
+    /** Waits until the members have applied a command. A node that joins later catches up before it serves. */
+    public CompletionStage<ReplicationResult> report(Position position) {
         Members members = Members.of(system);
         Map<String, CompletableFuture<Boolean>> replies = new TreeMap<>();
         for (Member member : members.expected()) {
@@ -188,10 +267,10 @@ public final class ClusterLog implements Extension {
                         entries -> entries.forEach(entry -> sets.computeIfAbsent(entry.set(), name -> new TreeMap<>())
                                 .put(entry.id(), entry.text())),
                         system.executionContext())
-                .thenCompose(done -> read(Change.UNFOLLOWED, TIMEOUT))
+                .thenCompose(done -> unfollowedSets())
                 .thenCompose(names -> {
                     CompletionStage<?> all = CompletableFuture.completedFuture(null);
-                    for (String name : names.keySet()) {
+                    for (String name : names) {
                         all = all.thenCompose(done -> read(name, TIMEOUT)).thenAccept(texts -> sets.put(name, texts));
                     }
                     return all.thenApply(done -> sets);
@@ -271,6 +350,11 @@ public final class ClusterLog implements Extension {
         old.whenCaughtUp().thenRun(() -> first.complete(null));
     }
 
+    /** The stores of release 0.3.0, which can be read until this node has caught up with the log. */
+    public Optional<Predecessor> predecessor() {
+        return predecessor;
+    }
+
     private Optional<Predecessor> inCharge() {
         return predecessor.filter(Predecessor::isInCharge);
     }
@@ -294,8 +378,13 @@ public final class ClusterLog implements Extension {
         };
     }
 
-    void setServer(Consumer<Frame.ToServer> own) {
+    void setServer(Consumer<Frame.ToServer> own, Supplier<Optional<Tables>> tables) {
         server = own;
+        voters = tables;
+    }
+
+    void close() {
+        copies.close();
     }
 
     /** This core node has become a voter. */
@@ -355,6 +444,16 @@ public final class ClusterLog implements Extension {
             return others.isEmpty()
                     ? Optional.empty()
                     : Optional.of(others.get(ThreadLocalRandom.current().nextInt(others.size())));
+        }
+
+        @Override
+        public boolean isCore() {
+            return Members.of(system).isCore();
+        }
+
+        @Override
+        public Optional<Tables> tables() {
+            return voters.get();
         }
 
         @Override

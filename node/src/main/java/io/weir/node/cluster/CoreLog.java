@@ -1,13 +1,15 @@
 package io.weir.node.cluster;
 
 import io.weir.node.log.Change;
-import io.weir.node.log.LogDisk;
+import io.weir.node.log.FileDisk;
 import io.weir.node.log.LogServer;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Loop;
 import io.weir.node.log.Peer;
+import io.weir.node.log.TableFiles;
 import io.weir.node.support.Daemons;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the {@link LogServer} of a core node on a thread of its own, and tells {@link Members} who the voters are. Thread-safe. */
 public final class CoreLog implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(CoreLog.class);
-    private static final int SNAPSHOT_EVERY = 2048;
+    private static final int SNAPSHOT_EVERY = 1024;
     private static final long LOOK_UP_MILLIS = 1_000;
     private static final ExtensionId<CoreLog> ID = new ExtensionId<>() {
         @Override
@@ -49,6 +51,7 @@ public final class CoreLog implements Extension {
     private final CompletableFuture<LogServer> server = new CompletableFuture<>();
     private final List<Consumer<LogStatus>> listeners = new CopyOnWriteArrayList<>();
     private volatile Optional<LogStatus> status = Optional.empty();
+    private volatile Optional<TableFiles> tables = Optional.empty();
     private volatile boolean knowsCluster;
     private volatile boolean listens;
     private volatile Peer.Candidacy candidacy = Peer.Candidacy.ANY_SEAT;
@@ -67,13 +70,15 @@ public final class CoreLog implements Extension {
      * @param seeds where other core nodes may be; must not block
      * @return completes when the disk has been read; with an {@link IOException} that names the remedy if it cannot
      */
-    public CompletableFuture<?> start(String name, LogDisk disk, Supplier<CompletionStage<List<Address>>> seeds) {
+    public CompletableFuture<?> start(String name, Path dataDir, Supplier<CompletionStage<List<Address>>> seeds) {
         ClusterLog log = ClusterLog.get(system);
+        FileDisk disk = new FileDisk(dataDir, ClusterLog.tableMemory(system));
+        tables = Optional.of(disk.tables());
         loop.execute(() -> {
             try {
                 LogServer opened = new LogServer(
                         new Host(name, seeds, log), loop, log.network, disk, new SecureRandom(), SNAPSHOT_EVERY);
-                log.setServer(frame -> loop.execute(() -> opened.receive(frame)));
+                log.setServer(frame -> loop.execute(() -> opened.receive(frame)), opened::tables);
                 opened.start();
                 server.complete(opened);
             } catch (IOException | RuntimeException e) {
@@ -92,7 +97,7 @@ public final class CoreLog implements Extension {
         return server.thenComposeAsync(LogServer::leave, loop::execute).handle((left, failure) -> Done.getInstance());
     }
 
-    /** Returns when the disk is no longer used. Call after the actor system has ended. */
+    /** Returns when the disk is no longer used. Call after the actor system and the requests have ended. */
     public void awaitEnd() {
         thread.shutdown();
         try {
@@ -100,6 +105,8 @@ public final class CoreLog implements Extension {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        tables.ifPresent(TableFiles::close);
+        ClusterLog.get(system).close();
     }
 
     private void tell(Consumer<LogServer> task) {

@@ -14,9 +14,18 @@ import java.util.function.UnaryOperator;
  * A requested change of the configuration.
  *
  * @param target the object, if the change is about just one
- * @param edit may throw {@code AdminException}; runs again if another node makes a revision first
+ * @param edit may throw {@code AdminException}; runs again if  another node makes a revision first
+ * @param restores it returns to an earlier state, which must work whatever has been stored since
  */
-record ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperator<Parts> edit) {
+record ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperator<Parts> edit, boolean restores) {
+    ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperator<Parts> edit) {
+        this(options, target, edit, false);
+    }
+
+    static ConfigChange restoring(ChangeOptions options, UnaryOperator<Parts> edit) {
+        return new ConfigChange(options, Optional.empty(), edit, true);
+    }
+
     record Target(String section, String name) {}
 
     /** @param changes with {@code diff}, only those of this request, although the revision may have more */

@@ -29,6 +29,8 @@ import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.configuration.ConfigChange.Applied;
+import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.UsageReport;
@@ -80,7 +82,11 @@ public final class ConfigChanges {
 
     /** What a change consults besides the configuration. */
     public record Services(
-            ClusterView cluster, ClusterUsage usage, CertificateService certificates, RevocationService revocations) {}
+            ClusterView cluster,
+            ClusterUsage usage,
+            CertificateService certificates,
+            RevocationService revocations,
+            ConsumerStore consumers) {}
 
     ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking) {
         this.ports = ports;
@@ -263,6 +269,9 @@ public final class ConfigChanges {
             throw ConfigProblems.stale(base.revision(), options.revision());
         }
         Configuration next = validate(options.caller(), base, after);
+        if (!first.change.restores()) {
+            ConsumerMove.requireNoConflict(ports.consumers().consumers(), base.document(), next.document());
+        }
         if (after.pending().isPresent()
                 && config.read(after.rolledBack().stored(), Parts.MAIN)
                         .document()
@@ -331,7 +340,9 @@ public final class ConfigChanges {
 
     private void complete(List<Edited> edited, Outcome.Accepted accepted, Live base, Configuration next) {
         List<ResourceChange> changes = ConfigDiff.between(base.document(), next.document());
-        List<String> warnings = new ArrayList<>(Warnings.of(next.document()));
+        StoredConsumers stored = ports.consumers().consumers();
+        List<String> warnings = new ArrayList<>(Warnings.of(next.document(), stored::has));
+        warnings.addAll(ConsumerMove.warnings(stored, next.document()));
         warnings.addAll(ports.certificates().warnings(next.document()));
         warnings.addAll(PlanChanges.warnings(base.document(), next.document()));
         Optional<Pending> pending = Parts.pendingOf(next.text());

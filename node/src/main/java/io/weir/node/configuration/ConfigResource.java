@@ -20,6 +20,7 @@ import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.TextBody;
+import io.weir.node.consumers.ConsumerStore;
 import io.weir.protocol.admin.PartsReport;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -42,6 +43,7 @@ public final class ConfigResource implements AdminExtension {
     private final Executor blocking;
     private final PartIndex index = new PartIndex();
     private final ConfigChanges changes;
+    private final ConsumerStore consumers;
 
     /** @param blocking parses and renders configurations, which is slow for large ones */
     public ConfigResource(
@@ -49,6 +51,7 @@ public final class ConfigResource implements AdminExtension {
         this.system = system;
         this.config = config;
         this.blocking = blocking;
+        consumers = services.consumers();
         changes = new ConfigChanges(config, services, index, blocking);
     }
 
@@ -77,6 +80,7 @@ public final class ConfigResource implements AdminExtension {
                 .alsoForParts()
                 .add("DELETE", PART, AdminRole.ADMIN, "deletes a part", this::delete)
                 .alsoForParts();
+        new ConsumerMove(config, changes, consumers, index, blocking).register(routes);
         new HistoryResource(config, changes, blocking).register(routes);
         new ObjectResource(system, config, changes, index, blocking).register(routes);
     }

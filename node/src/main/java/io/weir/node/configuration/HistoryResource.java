@@ -157,7 +157,7 @@ final class HistoryResource {
                     revert.after()
                             .changedSince(revert.before())
                             .forEach(part -> PartAccess.require(call.caller(), part));
-                    return changes.submit(call, new ConfigChange(options, Optional.empty(), revert::applyTo));
+                    return changes.submit(call, ConfigChange.restoring(options, revert::applyTo));
                 });
     }
 
@@ -203,10 +203,9 @@ final class HistoryResource {
                         "restored " + part.map(name -> "part " + name + " of ").orElse("") + "revision " + id)
                 .ofRevision();
         return parts(id)
-                .thenCompose(
-                        earlier -> changes.submit(call, new ConfigChange(options, Optional.empty(), live -> part.map(
-                                        name -> live.with(name, partOf(earlier, id, name)))
-                                .orElseGet(() -> earlier.confirmed().withRollouts(live.rollouts())))));
+                .thenCompose(earlier -> changes.submit(call, ConfigChange.restoring(options, live -> part.map(
+                                name -> live.with(name, partOf(earlier, id, name)))
+                        .orElseGet(() -> earlier.confirmed().withRollouts(live.rollouts())))));
     }
 
     private static String partOf(Parts revision, String id, String part) {
@@ -239,10 +238,9 @@ final class HistoryResource {
         AdminCaller caller = call.caller();
         return changes.submit(
                 call,
-                new ConfigChange(
+                ConfigChange.restoring(
                         ChangeOptions.of(call, verb + " the change after revision " + shown)
                                 .ofRevision(),
-                        Optional.empty(),
                         parts -> {
                             Pending pending = parts.pending()
                                     .filter(change -> change.base() == shown)

@@ -10,6 +10,8 @@ import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.LimitTimes;
 import io.weir.node.limits.decide.NodeCounts;
 import io.weir.node.limits.decide.NodeLeases;
+import io.weir.node.quotas.ClusterQuotas;
+import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
@@ -29,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -50,7 +53,8 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final NodeLeases nodeLeases;
 
     private final LeaseWaitQueue waiting;
-    private final ClusterQuotas quotas;
+    private final Supplier<ClusterQuotas> startQuotas;
+    private @Nullable ClusterQuotas quotas;
     private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
     private final LimitShards shards;
     private final AtomicBoolean called = new AtomicBoolean();
@@ -58,9 +62,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final AtomicInteger owned = new AtomicInteger();
     private final ActorRef<Object> agent;
 
-    private ClusterLimits(ActorSystem<?> system, InstantSource clock) {
+    private ClusterLimits(ActorSystem<?> system, InstantSource clock, Supplier<FormerQuotas> former) {
         this.system = system;
-        this.quotas = new ClusterQuotas(system, clock);
+        this.startQuotas = () -> new ClusterQuotas(system, clock, former.get());
         this.nodeLeases = new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, this::wakeAgent);
         this.waiting = new LeaseWaitQueue(nodeLeases);
         // The agent and the entities refer to each other.
@@ -76,12 +80,12 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
     public static ClusterLimits start(ActorSystem<?> system) {
-        return start(system, InstantSource.system());
+        return start(system, InstantSource.system(), () -> FormerQuotas.NONE);
     }
 
     /** @param clock determines the periods of quotas */
-    static ClusterLimits start(ActorSystem<?> system, InstantSource clock) {
-        ClusterLimits limits = new ClusterLimits(system, clock);
+    public static ClusterLimits start(ActorSystem<?> system, InstantSource clock, Supplier<FormerQuotas> former) {
+        ClusterLimits limits = new ClusterLimits(system, clock, former);
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
                     limits.agent.tell(Own.LEAVE);
@@ -134,9 +138,16 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), credit, waiting, this::wakeAgent);
     }
 
+    private synchronized ClusterQuotas quotas() {
+        if (quotas == null) {
+            quotas = startQuotas.get();
+        }
+        return quotas;
+    }
+
     @Override
     public Limiter quota(Policy.RateLimit policy) {
-        return quotas.limiter(policy);
+        return quotas().limiter(policy);
     }
 
     @Override
@@ -158,7 +169,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 : CompletableFuture.completedFuture(NO_BUCKET);
         return policy.allowance().quota().isEmpty()
                 ? bucket.thenApply(found -> view(policy, keyText, found, null))
-                : bucket.thenCombine(quotas.view(policy, key), (found, quota) -> view(policy, keyText, found, quota));
+                : bucket.thenCombine(quotas().view(policy, key), (found, quota) -> view(policy, keyText, found, quota));
     }
 
     @Override
@@ -166,7 +177,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         CompletionStage<?> bucket = policy.allowance().hasRate()
                 ? bucket(LimitSpec.of(policy), key, true)
                 : CompletableFuture.completedFuture(NO_BUCKET);
-        return policy.allowance().quota().isEmpty() ? bucket : bucket.thenCompose(filled -> quotas.reset(policy, key));
+        return policy.allowance().quota().isEmpty()
+                ? bucket
+                : bucket.thenCompose(filled -> quotas().reset(policy, key));
     }
 
     private CompletionStage<LimitMessage.Bucket> bucket(LimitSpec limit, byte[] key, boolean reset) {

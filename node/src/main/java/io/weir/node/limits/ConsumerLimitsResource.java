@@ -8,6 +8,7 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.LimitView;
@@ -37,8 +38,10 @@ public final class ConsumerLimitsResource implements AdminExtension {
 
     private final LimitQuery limits;
     private final ClusterUsage usage;
+    private final StoredConsumers stored;
 
-    public ConsumerLimitsResource(LimitQuery limits, ClusterUsage usage) {
+    public ConsumerLimitsResource(LimitQuery limits, ClusterUsage usage, StoredConsumers stored) {
+        this.stored = stored;
         this.limits = limits;
         this.usage = usage;
     }
@@ -71,14 +74,15 @@ public final class ConsumerLimitsResource implements AdminExtension {
                 .thenApply(report -> report.rows().stream());
     }
 
-    private static Set<Bucket> buckets(Stream<UsageReport.Row> rows, GatewayConfig document) {
+    private Set<Bucket> buckets(Stream<UsageReport.Row> rows, GatewayConfig document) {
         Map<String, List<String>> policies = document.policiesByRoute();
         Map<String, String> plans = new HashMap<>();
         document.consumers().forEach(consumer -> consumer.plan().ifPresent(plan -> plans.put(consumer.name(), plan)));
         Set<Bucket> buckets = new LinkedHashSet<>();
         rows.map(UsageReport.Row::key).forEach(values -> {
             String consumer = values.getOrDefault("consumer", "");
-            String plan = plans.getOrDefault(consumer, "");
+            String plan =
+                    stored.find(consumer).map(own -> own.plan().orElse("")).orElse(plans.getOrDefault(consumer, ""));
             for (Policy policy : document.policies()) {
                 if (policy instanceof Policy.RateLimit limit
                         && policies.getOrDefault(values.get("route"), List.of()).contains(limit.name())) {

@@ -12,6 +12,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -28,8 +30,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class LimitResource implements AdminExtension {
     private final ConfigService config;
     private final LimitQuery limits;
+    private final StoredConsumers stored;
 
-    public LimitResource(ConfigService config, LimitQuery limits) {
+    public LimitResource(ConfigService config, LimitQuery limits, StoredConsumers stored) {
+        this.stored = stored;
         this.config = config;
         this.limits = limits;
     }
@@ -59,8 +63,12 @@ public final class LimitResource implements AdminExtension {
                         name,
                         known.stream().map(Policy::name),
                         "the name of a rate-limit policy, or NAME/PLAN"));
-        Policy.RateLimit policy = ofPlan(named, key, document.consumers());
-        byte[] bytes = limitKey(policy.keys(), key, document.consumers());
+        List<Consumer> consumers = Stream.concat(
+                        Stream.of(split(key, named.keys())).flatMap(part -> stored.find(part).stream()),
+                        document.consumers().stream())
+                .toList();
+        Policy.RateLimit policy = ofPlan(named, key, consumers);
+        byte[] bytes = limitKey(policy.keys(), key, consumers);
         boolean resets = call.request().method().value().equals("DELETE");
         if (resets && policy.keys().stream().noneMatch(RequestKey::mayBeSecret)) {
             call.attempt().changed(List.of("limit " + policy.name() + " of " + key + ": reset"));

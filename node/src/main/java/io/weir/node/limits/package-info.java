@@ -1,4 +1,4 @@
-/** Rate limits and quotas. Start with {@code RateLimitFilter}, then {@code ClusterLimits} and {@code ClusterQuotas}. */
+/** Rate limits. Start with {@code RateLimitFilter}, then {@code ClusterLimits}. */
 @NullMarked
 package io.weir.node.limits;
 

@@ -40,8 +40,8 @@ public record Change(String set, String id, String text, int keepStart, int keep
         return before.substring(0, keepStart) + text + before.substring(before.length() - keepEnd);
     }
 
-    boolean fits(String before) {
-        return keepStart >= 0 && keepEnd >= 0 && keepStart <= before.length() - keepEnd;
+    boolean fits(int lengthBefore) {
+        return keepStart >= 0 && keepEnd >= 0 && keepStart <= lengthBefore - keepEnd;
     }
 
     boolean followed() {

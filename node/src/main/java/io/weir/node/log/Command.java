@@ -1,5 +1,7 @@
 package io.weir.node.log;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import java.util.Map;
 
@@ -7,8 +9,18 @@ import java.util.Map;
  * Changes that take effect together or not at all.
  *
  * @param conditions the texts that entries must have before; empty for one that must not exist
+ * @param rows its conditions and changes in tables
  */
-public record Command(List<Change> conditions, List<Change> changes) {
+public record Command(
+        List<Change> conditions, List<Change> changes, @JsonSetter(nulls = Nulls.AS_EMPTY) List<Rows> rows) {
+    public Command(List<Change> conditions, List<Change> changes) {
+        this(conditions, changes, List.of());
+    }
+
+    public static Command of(Rows... rows) {
+        return new Command(List.of(), List.of(), List.of(rows));
+    }
+
     public static Command of(List<Change> changes) {
         return new Command(List.of(), changes);
     }

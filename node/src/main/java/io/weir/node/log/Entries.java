@@ -35,6 +35,9 @@ final class Entries {
         } else {
             set.put(change.id(), after);
         }
+        if (set.isEmpty()) {
+            sets.remove(change.set());
+        }
         return !after.equals(before);
     }
 

@@ -12,12 +12,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.Objects;
 
-/** {@code log/entries} in a data directory. */
+/** {@code log/entries} and {@code log/tables} in a data directory. */
 public final class FileDisk implements LogDisk {
     private final Path file;
+    private final TableFiles tables;
 
+    /** For a log whose tables do not change. */
     public FileDisk(Path dataDir) {
+        this(dataDir, Integer.MAX_VALUE);
+    }
+
+    /** @param memoryBytes see {@link TableDisk#memoryBytes} */
+    public FileDisk(Path dataDir, int memoryBytes) {
         file = dataDir.resolve("log").resolve("entries");
+        tables = new TableFiles(file.resolveSibling("tables"), memoryBytes);
     }
 
     /** Whether this node has been admitted to a log. */
@@ -28,6 +36,12 @@ public final class FileDisk implements LogDisk {
     /** For a node that is no core node any more. */
     public void delete() throws IOException {
         Files.deleteIfExists(file);
+        tables.deleteAll();
+    }
+
+    @Override
+    public TableFiles tables() {
+        return tables;
     }
 
     @Override
@@ -61,11 +75,7 @@ public final class FileDisk implements LogDisk {
 
     @Override
     public void replace(Iterator<byte[]> content) throws IOException {
-        Path folder = Objects.requireNonNull(file.getParent());
-        if (Files.notExists(folder)) {
-            PrivateFiles.open(folder);
-            PrivateFiles.syncFolderOf(folder);
-        }
+        PrivateFiles.createFolder(Objects.requireNonNull(file.getParent()));
         PrivateFiles.replace(file, channel -> {
             while (content.hasNext()) {
                 PrivateFiles.write(channel, ByteBuffer.wrap(content.next()));

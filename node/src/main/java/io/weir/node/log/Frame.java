@@ -9,12 +9,23 @@ import org.jspecify.annotations.Nullable;
 /** A message of the log between nodes. Names of types and fields are part of the protocol; unknown fields are ignored. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
 @JsonSubTypes({
-    @JsonSubTypes.Type(Frame.Hello.class), @JsonSubTypes.Type(Frame.Raft.class),
-            @JsonSubTypes.Type(Frame.Request.class), @JsonSubTypes.Type(Frame.Propose.class),
-    @JsonSubTypes.Type(Frame.Read.class), @JsonSubTypes.Type(Frame.Sync.class), @JsonSubTypes.Type(Frame.Remove.class),
-            @JsonSubTypes.Type(Frame.Done.class),
-    @JsonSubTypes.Type(Frame.Found.class), @JsonSubTypes.Type(Frame.Update.class),
-            @JsonSubTypes.Type(Frame.Await.class), @JsonSubTypes.Type(Frame.Applied.class)
+    @JsonSubTypes.Type(Frame.Hello.class),
+    @JsonSubTypes.Type(Frame.Raft.class),
+    @JsonSubTypes.Type(Frame.Request.class),
+    @JsonSubTypes.Type(Frame.Propose.class),
+    @JsonSubTypes.Type(Frame.Read.class),
+    @JsonSubTypes.Type(Frame.Sync.class),
+    @JsonSubTypes.Type(Frame.Remove.class),
+    @JsonSubTypes.Type(Frame.Done.class),
+    @JsonSubTypes.Type(Frame.Found.class),
+    @JsonSubTypes.Type(Frame.Update.class),
+    @JsonSubTypes.Type(Frame.Await.class),
+    @JsonSubTypes.Type(Frame.Applied.class),
+    @JsonSubTypes.Type(Frame.Select.class),
+    @JsonSubTypes.Type(Frame.Selected.class),
+    @JsonSubTypes.Type(Frame.Fetch.class),
+    @JsonSubTypes.Type(Frame.ServerBlock.class),
+    @JsonSubTypes.Type(Frame.ClientBlock.class)
 })
 @SuppressWarnings("ArrayRecordComponent")
 public sealed interface Frame {
@@ -47,23 +58,55 @@ public sealed interface Frame {
     /** A session has one batch of commands under way at a time, so a repeated or late one has no effect. */
     record Propose(long session, long sequence, byte[] commands) implements Call {}
 
-    /** @param set empty if only the position is wanted; {@link Change#UNFOLLOWED} for the names of those sets */
+    /** @param set empty if only the position is wanted; {@link Change#UNFOLLOWED} for the names of those sets and of all tables */
     record Read(long id, String set) implements Call {}
+
+    /** The rows with these keys, or with a limit those from the first key on. */
+    record Select(long id, String table, byte[] keys, int limit) implements Call {}
 
     record Sync(Position from) implements Call {}
 
     /** Removes the voter with this name, unless it runs. */
     record Remove(long id, String name) implements Call {}
 
-    /** @param rejected the numbers of the commands whose conditions did not hold */
-    record Done(long session, long sequence, Position position, List<Integer> rejected) implements ToClient {}
+    /**
+     * @param rejected the numbers of the commands whose conditions did not hold
+     * @param index of the last entry that was applied
+     * @param refused the numbers of the rows that exceeded their ceiling, among those of all {@link Rows.Op#CLAIM}s of the batch
+     * @param counts of these rows at that index
+     */
+    record Done(
+            long session,
+            long sequence,
+            Position position,
+            List<Integer> rejected,
+            long index,
+            List<Integer> refused,
+            List<Long> counts)
+            implements ToClient {}
+
+    record Selected(long id, long index, byte[] rows) implements ToClient {}
 
     record Found(long id, Position position, Map<String, String> texts) implements ToClient {}
 
-    /** @param from the index that the changes follow, or {@link #WHOLE} */
-    record Update(long from, Position to, List<Change> changes) implements ToClient {
+    /**
+     * @param from the index that the changes follow, or {@link #WHOLE}
+     * @param whole the followed tables, if this is a {@link #WHOLE} for another node
+     */
+    record Update(long from, Position to, List<Change> changes, List<Rows> rows, @Nullable Whole whole)
+            implements ToClient {
         static final long WHOLE = -1;
     }
+
+    /** @param source the address of a node that has the bases */
+    record Whole(String source, Tables.Saved tables) {}
+
+    /** Asks for a block of the base of a table. */
+    record Fetch(String origin, boolean forServer, String table, long offset) implements ToServer {}
+
+    record ServerBlock(String source, TableDisk.Block block) implements ToServer {}
+
+    record ClientBlock(String source, TableDisk.Block block) implements ToClient {}
 
     record Await(String origin, long id, Position position) implements ToClient {}
 

@@ -14,8 +14,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,11 +44,14 @@ public final class LogClient {
     private final Network network;
     private final long session;
     private final Entries copy = new Entries();
+    private final TableCopy tables;
     private final Map<String, List<Listener>> listeners = new HashMap<>();
     private final Deque<Proposal> queued = new ArrayDeque<>();
     private final Map<Long, Question> questions = new LinkedHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
+    private final AtomicLong tableVersion = new AtomicLong();
     private volatile Position position = Position.NONE;
+
     private volatile boolean behind;
     private @Nullable Batch batch;
     private long sequence;
@@ -65,6 +70,11 @@ public final class LogClient {
         default Optional<String> otherServer() {
             return Optional.empty();
         }
+
+        boolean isCore();
+
+        /** See {@link LogServer#tables}. */
+        Optional<Tables> tables();
 
         /** The nodes that get their changes from this one. */
         Collection<String> followers();
@@ -88,8 +98,20 @@ public final class LogClient {
         }
     }
 
+    /**
+     * The result of a command whose conditions held.
+     *
+     * @param index of an entry from which on it has taken effect
+     * @param refused the numbers of the rows of its {@link Rows.Op#CLAIM}s that exceeded their ceiling
+     * @param counts of all those rows at that index
+     */
+    public record Written(Position position, long index, Set<Integer> refused, List<Long> counts) {}
+
+    /** Rows as they were at that index. */
+    public record Selection(long index, List<Row> rows) {}
+
     @SuppressWarnings("ArrayRecordComponent")
-    private record Proposal(byte[] command, long endMillis, CompletableFuture<Optional<Position>> result) {}
+    private record Proposal(byte[] command, int claims, long endMillis, CompletableFuture<Optional<Written>> result) {}
 
     private record Batch(List<Proposal> proposals, Frame.Propose frame, long repeatMillis) {}
 
@@ -97,16 +119,31 @@ public final class LogClient {
 
     private record Waiter(Position position, long sinceMillis, long endMillis, CompletableFuture<Void> reached) {}
 
-    public LogClient(Host host, Loop loop, Network network, Random random) {
+    /** @param disk for the tables of an edge node; open */
+    public LogClient(Host host, Loop loop, Network network, TableDisk disk, Random random) {
         this.host = host;
         this.loop = loop;
         this.network = network;
+        tables = new TableCopy(disk, host, loop, network, () -> {
+            repeat();
+            sync();
+        });
         session = random.nextLong();
         lastId = random.nextLong();
     }
 
     public Position position() {
         return position;
+    }
+
+    /** A followed table with all changes up to {@link #position}. Do not keep it. */
+    public Table table(String name) {
+        return tables.tables().table(name);
+    }
+
+    /** Rises after each change of a followed table. */
+    public long tableVersion() {
+        return tableVersion.get();
     }
 
     /** Whether this node knows of a change that its copy lacks. */
@@ -145,9 +182,18 @@ public final class LogClient {
      * position that includes it, or empty if a condition did not hold.
      */
     public CompletableFuture<Optional<Position>> write(Command command, Duration timeout) {
+        return claim(command, timeout).thenApply(result -> result.map(Written::position));
+    }
+
+    /** As {@link #write}, with the results of its claims. */
+    public CompletableFuture<Optional<Written>> claim(Command command, Duration timeout) {
+        int claims = command.rows().stream()
+                .filter(rows -> rows.op() == Rows.Op.CLAIM)
+                .mapToInt(rows -> Row.unpack(rows.packed()).size())
+                .sum();
         return onLoop(result -> {
             try {
-                queued.add(new Proposal(Cbor.encode(command), loop.millis() + timeout.toMillis(), result));
+                queued.add(new Proposal(Cbor.encode(command), claims, loop.millis() + timeout.toMillis(), result));
             } catch (UncheckedIOException e) {
                 result.completeExceptionally(
                         new IllegalArgumentException("a text of the command is not valid Unicode"));
@@ -162,6 +208,32 @@ public final class LogClient {
     /** The leader's entries of a set, with all that was acknowledged before this call. */
     public CompletableFuture<Map<String, String>> read(String set, Duration timeout) {
         return ask(id -> request(new Frame.Read(id, set)), timeout).thenApply(reply -> ((Frame.Found) reply).texts());
+    }
+
+    /** As {@link #read}, for a row of the table for each key. */
+    public CompletableFuture<Selection> get(String table, List<byte[]> keys, Duration timeout) {
+        return select(table, keys, 0, timeout);
+    }
+
+    /** As {@link #read}, for {@link Table#scan}. */
+    public CompletableFuture<Selection> scan(String table, byte[] from, int limit, Duration timeout) {
+        return select(table, List.of(from), limit, timeout);
+    }
+
+    private CompletableFuture<Selection> select(String table, List<byte[]> keys, int limit, Duration timeout) {
+        byte[] packed =
+                Row.pack(keys.stream().map(key -> new Row(key, Row.NONE)).toList());
+        return ask(id -> request(new Frame.Select(id, table, packed, limit)), timeout)
+                .thenApply(Frame.Selected.class::cast)
+                .thenApply(reply -> new Selection(reply.index(), Row.unpack(reply.rows())));
+    }
+
+    /** As {@link #read}, for the names of all tables, or else of the unfollowed sets. */
+    public CompletableFuture<List<String>> names(boolean ofTables, Duration timeout) {
+        return read(Change.UNFOLLOWED, timeout).thenApply(names -> names.keySet().stream()
+                .filter(name -> LogState.TABLE.equals(names.get(name)) == ofTables)
+                .sorted()
+                .toList());
     }
 
     /** Completes when the listeners have all that was acknowledged before this call. */
@@ -209,6 +281,10 @@ public final class LogClient {
                 onDone(done);
             } else if (frame instanceof Frame.Found found) {
                 onReply(found.id(), found);
+            } else if (frame instanceof Frame.Selected selected) {
+                onReply(selected.id(), selected);
+            } else if (frame instanceof Frame.ClientBlock block) {
+                tables.download.receive(block.source(), block.block());
             } else if (frame instanceof Frame.Applied applied) {
                 onReply(applied.id(), applied);
             } else if (frame instanceof Frame.Await await) {
@@ -279,13 +355,25 @@ public final class LogClient {
         }
         batch = null;
         Set<Integer> rejected = Set.copyOf(done.rejected());
+        int end = 0;
         for (int i = 0; i < sent.proposals().size(); i++) {
-            sent.proposals()
-                    .get(i)
-                    .result()
-                    .complete(rejected.contains(i) ? Optional.empty() : Optional.of(done.position()));
+            Proposal proposal = sent.proposals().get(i);
+            end += proposal.claims();
+            proposal.result()
+                    .complete(
+                            rejected.contains(i)
+                                    ? Optional.empty()
+                                    : Optional.of(written(done, end - proposal.claims(), end)));
         }
         sendBatch();
+    }
+
+    private static Written written(Frame.Done done, int firstClaim, int end) {
+        Set<Integer> refused = done.refused().stream()
+                .filter(number -> number >= firstClaim && number < end)
+                .map(number -> number - firstClaim)
+                .collect(Collectors.toSet());
+        return new Written(done.position(), done.index(), refused, done.counts().subList(firstClaim, end));
     }
 
     private void onUpdate(Frame.Update update) {
@@ -294,10 +382,13 @@ public final class LogClient {
             return;
         }
         boolean whole = update.from() == Frame.Update.WHOLE;
-        if (!whole && !position.equals(new Position(to.history(), update.from()))) {
+        if (!whole && !position.equals(new Position(to.history(), update.from())) || !tables.apply(update)) {
             addWaiter(to, GAP_MILLIS, new CompletableFuture<>());
             syncIfDue();
             return;
+        }
+        if (whole || !update.rows().isEmpty()) {
+            tableVersion.incrementAndGet();
         }
         apply(whole ? replacing(update.changes()) : update.changes());
         position = to;
@@ -359,7 +450,7 @@ public final class LogClient {
 
     /** The reply may be large, so the pauses grow. */
     private void syncIfDue() {
-        if (loop.millis() >= nextSyncMillis) {
+        if (loop.millis() >= nextSyncMillis && !tables.download.isUnderWay()) {
             syncPauseMillis = Math.min(2 * syncPauseMillis, waiters.isEmpty() ? REPEAT_MILLIS : MAX_SYNC_PAUSE_MILLIS);
             nextSyncMillis = loop.millis() + syncPauseMillis;
             // A server that has not sent a change which other nodes have may be frozen.

@@ -3,8 +3,10 @@ package io.weir.node.log;
 import java.io.IOException;
 import java.util.Iterator;
 
-/** The one file of the log. All methods block, and what they have written survives a power failure. */
+/** The file of the log, and those of its tables. The methods that throw block, and what they have written survives a power failure. */
 public interface LogDisk {
+    TableDisk tables();
+
     /** 0 if there is no file. */
     long size() throws IOException;
 

@@ -33,6 +33,8 @@ final class LogFile implements RaftStore {
     /** The length of the content, its checksum, and the checksum of these two. */
     private static final int HEADER_BYTES = 12;
 
+    private static final String REMEDY =
+            "; remove the data directory to let this node fetch the state from the other nodes again, or restore a backup";
     private static final int SCAN_BYTES = 1 << 20;
 
     private final LogDisk disk;
@@ -88,10 +90,10 @@ final class LogFile implements RaftStore {
         return file;
     }
 
-    /** Replaces the file by a log with these entries and one voter. */
-    static LogFile found(LogDisk disk, History history, VoterId self, List<Change> entries) throws IOException {
+    /** Replaces the file by a log with this snapshot and one voter. */
+    static LogFile found(LogDisk disk, History history, VoterId self, List<LogState.Piece> pieces) throws IOException {
         LogFile file = new LogFile(disk, new Identity(history, self, Group.of(0, self)));
-        List<LogState.Piece> pieces = LogState.founding(entries);
+
         file.term = new Term(1, null);
         file.snapshot = IntStream.range(0, pieces.size())
                 .mapToObj(number ->
@@ -122,9 +124,12 @@ final class LogFile implements RaftStore {
             file.size += HEADER_BYTES + record.length;
         }
         if (!hasSnapshotsEnd || hasRecordAfter(disk, file.size)) {
-            throw new IOException(
-                    disk + " is damaged at byte " + file.size
-                            + "; remove the data directory to let this node fetch the state from the other nodes again, or restore a backup");
+            throw new IOException(disk + " is damaged at byte " + file.size + REMEDY);
+        }
+        Optional<String> lacking = file.snapshot.stream().findFirst().flatMap(file::lacking);
+        if (lacking.isPresent()) {
+            throw new IOException("the file of the table " + lacking.get() + " in " + disk.tables()
+                    + " is missing, damaged or from another time" + REMEDY);
         }
         // Also syncs what a killed process has left in the cache of the system.
         disk.truncate(file.size);
@@ -191,6 +196,15 @@ final class LogFile implements RaftStore {
         return record.putInt(checksum(record.array(), 0, 8)).put(content).array();
     }
 
+    TableDisk tables() {
+        return disk.tables();
+    }
+
+    /** The first table whose base this node lacks for a snapshot. */
+    Optional<String> lacking(RaftWire.Chunk chunk) {
+        return Tables.lacking(tables(), chunk.piece().saved(), new Position(identity.history(), chunk.index()));
+    }
+
     Identity identity() {
         return identity;
     }
@@ -204,7 +218,7 @@ final class LogFile implements RaftStore {
         return entries.isEmpty() ? snapshotIndex() : entries.lastKey();
     }
 
-    private long snapshotIndex() {
+    long snapshotIndex() {
         return snapshot.isEmpty() ? 0 : snapshot.get(0).index();
     }
 
@@ -238,7 +252,10 @@ final class LogFile implements RaftStore {
     /** The result of all entries, final or not. */
     LogState replayAll() {
         LogState state = LogState.restore(
-                identity.history(), snapshot.stream().map(RaftWire.Chunk::piece).toList());
+                identity.history(),
+                tables(),
+                snapshot.stream().map(RaftWire.Chunk::piece).toList(),
+                snapshotIndex());
         for (RaftWire.Entry entry : entries.values()) {
             state.apply(entry.index(), Objects.requireNonNullElse(entry.part(), LogState.Part.NONE));
         }

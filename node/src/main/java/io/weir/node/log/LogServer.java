@@ -40,6 +40,8 @@ public final class LogServer {
     private final Network network;
     private final Peers peers;
     private final LogStore store;
+    private final TableDisk tableDisk;
+    private final Download download;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     /** The members that have been asked who they are. */
     private final Set<Long> greeted = new HashSet<>();
@@ -59,6 +61,7 @@ public final class LogServer {
     /** As a leader, this node has applied all entries. */
     private boolean hasLed;
 
+    private volatile Optional<Tables> tables = Optional.empty();
     private boolean ticking;
     private boolean stepping;
 
@@ -94,6 +97,8 @@ public final class LogServer {
         this.loop = loop;
         this.network = network;
         peers = new Peers(loop);
+        tableDisk = disk.tables();
+        download = new Download(tableDisk, loop, network, true, () -> {});
         store = new LogStore(
                 host.name(), disk, random, file -> new Voter(file, loop, random, snapshotEvery, new Effects()));
     }
@@ -166,7 +171,30 @@ public final class LogServer {
             onHello(hello);
         } else if (frame instanceof Frame.Raft raft) {
             onRaft(raft);
+        } else if (frame instanceof Frame.Fetch fetch) {
+            store.voter().flatMap(voter -> voter.lend(fetch.table())).ifPresent(base -> send(base, fetch));
+        } else if (frame instanceof Frame.ServerBlock block) {
+            download.receive(block.source(), block.block());
         }
+    }
+
+    private void send(TableDisk.Base base, Frame.Fetch fetch) {
+        tableDisk.worker().execute(() -> {
+            try {
+                TableDisk.Block block = base.read(fetch.offset());
+                String self = network.self();
+                network.send(
+                        fetch.origin(),
+                        fetch.forServer() ? new Frame.ServerBlock(self, block) : new Frame.ClientBlock(self, block));
+            } catch (IOException e) {
+                LOG.debug("a block of a table cannot be sent", e);
+            }
+        });
+    }
+
+    /** Any thread. The tables of this voter; empty until it has applied an entry. */
+    public Optional<Tables> tables() {
+        return tables;
     }
 
     private void onHello(Frame.Hello hello) {
@@ -206,7 +234,12 @@ public final class LogServer {
             news = true;
         }
         if (forMe && from.history().equals(store.history())) {
-            store.voter().ifPresent(voter -> voter.receive(raft.message(), from.stored()));
+            // A snapshot replaces entries that this node may have acknowledged, so its bases come first. The leader
+            // repeats it.
+            store.voter().ifPresent(voter -> voter.lacking(raft.message())
+                    .ifPresentOrElse(
+                            table -> download.start(from.address(), table),
+                            () -> voter.receive(raft.message(), from.stored())));
         }
         boolean unknown = !store.group().has(from.id()) && leads();
         if (!forMe
@@ -262,7 +295,9 @@ public final class LogServer {
         Voter voter = store.voter().orElse(null);
         Frame.Call call = request.call();
         if (call instanceof Frame.Sync sync && voter != null && voter.leader().isPresent()) {
-            voter.state().since(sync.from()).ifPresent(reply);
+            voter.state()
+                    .since(sync.from(), request.origin().equals(network.self()) ? "" : network.self())
+                    .ifPresent(reply);
         } else if (voter != null && voter.leads()) {
             lead(voter, call, reply);
         } else if (call instanceof Frame.Read read && read.set().isEmpty() && isAloneWithoutDisk()) {
@@ -281,8 +316,8 @@ public final class LogServer {
     private void lead(Voter voter, Frame.Call call, Consumer<Frame> reply) {
         if (call instanceof Frame.Propose batch) {
             voter.propose(batch, reply);
-        } else if (call instanceof Frame.Read read) {
-            voter.read(read, reply);
+        } else if (call instanceof Frame.Read || call instanceof Frame.Select) {
+            voter.read(call, reply);
         } else if (call instanceof Frame.Remove remove && !stepping) {
             voter.finalGroup().ifPresent(group -> remove(voter, group, remove, reply));
         }
@@ -534,6 +569,7 @@ public final class LogServer {
         @Override
         public void applied(LogState state) {
             hasLed = hasLed || leads();
+            tables = Optional.of(state.tables());
             // Entries that become final together make one update, so the listeners run once.
             if (undelivered == null) {
                 loop.execute(this::deliver);
@@ -542,7 +578,7 @@ public final class LogServer {
         }
 
         private void deliver() {
-            Objects.requireNonNull(undelivered).since(delivered).ifPresent(update -> {
+            Objects.requireNonNull(undelivered).since(delivered, "").ifPresent(update -> {
                 delivered = update.to();
                 network.send(network.self(), update);
             });

@@ -1,5 +1,7 @@
 package io.weir.node.log;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The state machine: a pure function of the entries of the log. Confined to one thread. */
 @SuppressWarnings("ArrayRecordComponent")
@@ -19,12 +22,17 @@ final class LogState {
     /** The library bounds its memory and its messages by numbers of entries, so entries have a bounded size. */
     static final int PART_BYTES = 16 * 1024;
 
+    /** The text of a table among the names of {@link Frame.Read}. */
+    static final String TABLE = "table";
+
     private static final int PIECE_BYTES = 512 * 1024;
+    private static final int SLICES_OF_A_PIECE = 8;
     private static final int MAX_SESSIONS = 4096;
     private static final int TAIL_BYTES = 2 << 20;
 
     private final History history;
     private final Entries entries = new Entries();
+    private final Tables tables;
     /** In the order of their last use. */
     private final Map<Long, Outcome> sessions = new LinkedHashMap<>();
 
@@ -56,45 +64,85 @@ final class LogState {
     }
 
     /** The result of a session's last batch. */
-    record Outcome(long session, long sequence, List<Integer> rejected) {}
+    record Outcome(
+            long session,
+            long sequence,
+            List<Integer> rejected,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<Integer> refused) {}
 
-    /** A piece of a snapshot. Only the first has sessions and parts. */
-    record Piece(long index, List<Outcome> sessions, List<Part> unfinished, List<Change> entries) {}
+    /** A piece of a snapshot. Only the first has sessions and parts. Each names all bases, so that a node can refuse it if it lacks one. */
+    record Piece(
+            long index,
+            List<Outcome> sessions,
+            List<Part> unfinished,
+            List<Change> entries,
+            Tables.@Nullable Saved tables) {
+        Tables.Saved saved() {
+            return tables == null ? Tables.Saved.NONE : tables;
+        }
+    }
 
-    LogState(History history) {
+    LogState(History history, TableDisk disk) {
         this.history = history;
+        tables = new Tables(history, disk, null);
     }
 
     /** The first snapshot of a log. */
     static List<Piece> founding(List<Change> entries) {
-        LogState state = new LogState(History.NONE);
-        entries.forEach(state.entries::apply);
-        state.index = 1;
-        return state.snapshot();
+        Entries all = new Entries();
+        entries.forEach(all::apply);
+        return pieces(1, List.of(), List.of(), all, Tables.Saved.NONE);
     }
 
-    static LogState restore(History history, List<Piece> pieces) {
-        LogState state = new LogState(history);
+    /** The first snapshot of a log that goes on from this state. The indexes of its layers would mean nothing there. */
+    List<Piece> founding() {
+        Tables.Saved saved = tables.save(name -> true);
+        List<Tables.Slice> open = saved.slices().stream()
+                .map(slice -> new Tables.Slice(slice.table(), 0, slice.packed()))
+                .toList();
+        return pieces(1, List.of(), List.of(), entries, new Tables.Saved(saved.bases(), open));
+    }
+
+    /** @param at the index of the snapshot */
+    static LogState restore(History history, TableDisk disk, List<Piece> pieces, long at) {
+        LogState state = new LogState(history, disk);
+        Map<String, Position> bases = new HashMap<>();
+        List<Tables.Slice> slices = new ArrayList<>();
         for (Piece piece : pieces) {
             state.index = piece.index();
             piece.sessions().forEach(outcome -> state.sessions.put(outcome.session(), outcome));
             state.unfinished.addAll(piece.unfinished());
             piece.entries().forEach(state.entries::apply);
+            bases.putAll(piece.saved().bases());
+            slices.addAll(piece.saved().slices());
         }
+        state.tables.restore(new Tables.Saved(bases, slices), at);
         return state;
     }
 
     List<Piece> snapshot() {
+        return pieces(
+                index, List.copyOf(sessions.values()), List.copyOf(unfinished), entries, tables.save(name -> true));
+    }
+
+    private static List<Piece> pieces(
+            long index, List<Outcome> sessions, List<Part> unfinished, Entries entries, Tables.Saved saved) {
+        Tables.Saved bases = new Tables.Saved(saved.bases(), List.of());
         List<Piece> pieces = new ArrayList<>();
-        pieces.add(new Piece(index, List.copyOf(sessions.values()), List.copyOf(unfinished), new ArrayList<>()));
+        pieces.add(new Piece(index, sessions, unfinished, new ArrayList<>(), bases));
         int bytes = 0;
-        for (Change entry : all()) {
+        for (Change entry : entries.all().toList()) {
             if (bytes > PIECE_BYTES) {
-                pieces.add(new Piece(index, List.of(), List.of(), new ArrayList<>()));
+                pieces.add(new Piece(index, List.of(), List.of(), new ArrayList<>(), bases));
                 bytes = 0;
             }
             pieces.get(pieces.size() - 1).entries().add(entry);
             bytes += entry.bytes();
+        }
+        for (int from = 0; from < saved.slices().size(); from += SLICES_OF_A_PIECE) {
+            List<Tables.Slice> some =
+                    saved.slices().subList(from, Math.min(saved.slices().size(), from + SLICES_OF_A_PIECE));
+            pieces.add(new Piece(index, List.of(), List.of(), List.of(), new Tables.Saved(saved.bases(), some)));
         }
         return pieces;
     }
@@ -103,33 +151,71 @@ final class LogState {
         return entries.all().toList();
     }
 
+    Tables tables() {
+        return tables;
+    }
+
     Position position() {
         return new Position(history, index);
     }
 
     Frame.Found read(Frame.Read read) {
-        Map<String, String> texts =
-                read.set().equals(Change.UNFOLLOWED) ? entries.unfollowed() : entries.set(read.set());
-        return new Frame.Found(read.id(), position(), Map.copyOf(texts));
+        Map<String, String> texts = new HashMap<>(entries.set(read.set()));
+        if (read.set().equals(Change.UNFOLLOWED)) {
+            texts.putAll(entries.unfollowed());
+            tables.names().forEach(name -> texts.put(name, TABLE));
+        }
+        return new Frame.Found(read.id(), position(), texts);
+    }
+
+    Frame.Selected select(Frame.Select select) {
+        Table table = tables.table(select.table());
+        List<Row> keys = Row.unpack(select.keys());
+        List<Row> rows = select.limit() > 0
+                ? table.scan(keys.get(0).key(), select.limit())
+                : keys.stream()
+                        .map(row -> new Row(row.key(), table.get(row.key())))
+                        .toList();
+        return new Frame.Selected(select.id(), tables.index(), Row.pack(rows));
     }
 
     /** Returns the reply to the proposer, if this part completes a batch that is not outdated. */
     Optional<Frame.Done> apply(long entryIndex, Part part) {
-        if (!collect(part)) {
-            return Optional.empty();
-        }
+        Optional<Frame.Done> done = collect(part) ? complete(entryIndex, part) : Optional.empty();
+        tables.advance(entryIndex);
+        return done;
+    }
+
+    private Optional<Frame.Done> complete(long entryIndex, Part last) {
         ByteArrayOutputStream batch = new ByteArrayOutputStream();
         unfinished.forEach(each -> batch.writeBytes(each.bytes()));
         unfinished.clear();
-        Outcome outcome = sessions.get(part.session());
-        if (outcome == null || outcome.sequence() < part.sequence()) {
-            Command[] commands = Cbor.decode(batch.toByteArray(), Command[].class);
-            outcome = new Outcome(part.session(), part.sequence(), run(entryIndex, commands));
+        Outcome outcome = sessions.get(last.session());
+        if (outcome != null && outcome.sequence() > last.sequence()) {
+            return Optional.empty();
+        }
+        boolean repeated = outcome != null && outcome.sequence() == last.sequence();
+        Commands commands = new Commands(entries, tables);
+        for (Command command : Cbor.decode(batch.toByteArray(), Command[].class)) {
+            commands.run(command, repeated);
+        }
+        if (outcome == null || !repeated) {
+            outcome = new Outcome(last.session(), last.sequence(), commands.rejected, commands.refused);
             remember(outcome);
         }
-        return outcome.sequence() == part.sequence()
-                ? Optional.of(new Frame.Done(part.session(), part.sequence(), position(), outcome.rejected()))
-                : Optional.empty();
+        if (!commands.followedChanges.isEmpty() || !commands.followedRows.isEmpty()) {
+            keep(new Frame.Update(
+                    index, new Position(history, entryIndex), commands.followedChanges, commands.followedRows, null));
+            index = entryIndex;
+        }
+        return Optional.of(new Frame.Done(
+                last.session(),
+                last.sequence(),
+                position(),
+                outcome.rejected(),
+                entryIndex,
+                outcome.refused(),
+                commands.counts()));
     }
 
     /** A leader appends the parts of a batch one after the other. If it fails in between, the batch is dropped. */
@@ -156,45 +242,6 @@ final class LogState {
         }
     }
 
-    private List<Integer> run(long entryIndex, Command[] commands) {
-        List<Integer> rejected = new ArrayList<>();
-        List<Change> followed = new ArrayList<>();
-        for (int number = 0; number < commands.length; number++) {
-            if (!holds(commands[number])) {
-                rejected.add(number);
-                continue;
-            }
-            for (Change change : commands[number].changes()) {
-                if (entries.apply(change) && change.followed()) {
-                    followed.add(change);
-                }
-            }
-        }
-        if (!followed.isEmpty()) {
-            keep(new Frame.Update(index, new Position(history, entryIndex), followed));
-            index = entryIndex;
-        }
-        return rejected;
-    }
-
-    private boolean holds(Command command) {
-        Map<List<String>, String> changed = new HashMap<>();
-        for (Change change : command.changes()) {
-            List<String> entry = List.of(change.set(), change.id());
-            String before = changed.getOrDefault(entry, text(change));
-            // It would fail on every voter, and again after each restart.
-            if (!change.fits(before)) {
-                return false;
-            }
-            changed.put(entry, change.applyTo(before));
-        }
-        return command.conditions().stream().allMatch(wanted -> text(wanted).equals(wanted.text()));
-    }
-
-    private String text(Change change) {
-        return entries.text(change.set(), change.id());
-    }
-
     private void keep(Frame.Update update) {
         tail.add(update);
         tailBytes += bytes(update);
@@ -204,28 +251,43 @@ final class LogState {
     }
 
     private static int bytes(Frame.Update update) {
-        return update.changes().stream().mapToInt(Change::bytes).sum();
+        return update.changes().stream().mapToInt(Change::bytes).sum()
+                + update.rows().stream()
+                        .mapToInt(rows -> rows.packed().length + 64)
+                        .sum();
     }
 
-    /** What a copy at that position lacks. Empty if it lacks nothing. */
-    Optional<Frame.Update> since(Position copy) {
+    /**
+     * What a copy at that position lacks. Empty if it lacks nothing.
+     *
+     * @param source this node's address; empty for its own client, which reads the tables in place
+     */
+    Optional<Frame.Update> since(Position copy, String source) {
         if (copy.includes(position()) || index == 0) {
             return Optional.empty();
         }
-        Deque<Change> changes = new ArrayDeque<>();
+        Deque<Frame.Update> missed = new ArrayDeque<>();
         for (Iterator<Frame.Update> back = tail.descendingIterator();
-                back.hasNext() && copy.history().equals(history); ) {
-            Frame.Update update = back.next();
-            for (int i = update.changes().size() - 1; i >= 0; i--) {
-                changes.addFirst(update.changes().get(i));
-            }
-            if (update.from() == copy.index()) {
-                return Optional.of(new Frame.Update(copy.index(), position(), List.copyOf(changes)));
-            }
+                back.hasNext() && (missed.isEmpty() || missed.element().from() > copy.index()); ) {
+            missed.addFirst(back.next());
+        }
+        if (copy.history().equals(history)
+                && !missed.isEmpty()
+                && missed.element().from() == copy.index()) {
+            return Optional.of(new Frame.Update(
+                    copy.index(),
+                    position(),
+                    missed.stream().flatMap(update -> update.changes().stream()).toList(),
+                    missed.stream().flatMap(update -> update.rows().stream()).toList(),
+                    null));
         }
         return Optional.of(new Frame.Update(
                 Frame.Update.WHOLE,
                 position(),
-                entries.all().filter(Change::followed).toList()));
+                entries.all().filter(Change::followed).toList(),
+                List.of(),
+                source.isEmpty()
+                        ? null
+                        : new Frame.Whole(source, tables.save(name -> !name.startsWith(Change.UNFOLLOWED)))));
     }
 }

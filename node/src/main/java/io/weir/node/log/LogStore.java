@@ -36,6 +36,7 @@ final class LogStore {
         this.random = random;
         this.voters = voters;
         self = new VoterId(randomId(), name);
+        disk.tables().open();
         file = LogFile.open(disk).orElse(null);
         if (file != null) {
             self = file.identity().self();
@@ -97,7 +98,7 @@ final class LogStore {
 
     void found(List<Change> entries) {
         History founded = new History(randomId(), 0);
-        use(() -> LogFile.found(disk, founded, self, entries));
+        use(() -> LogFile.found(disk, founded, self, LogState.founding(entries)));
     }
 
     /** The clock lets the later of two such clusters win. */
@@ -114,7 +115,7 @@ final class LogStore {
                         .collect(Collectors.joining(", ")));
         History next = new History(history.cluster(), Math.max(history.epoch() + 1, nowMillis));
         VoterId fresh = new VoterId(randomId(), name);
-        use(() -> LogFile.found(disk, next, fresh, own.replayAll().all()));
+        use(() -> LogFile.found(disk, next, fresh, own.replayAll().founding()));
     }
 
     boolean awaitsAdmission(History leaders) {

@@ -14,6 +14,7 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.statemachine.StateMachine;
 import io.microraft.transport.Transport;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,8 @@ final class Voter {
     private final Effects effects;
     private final RaftNode node;
     private final RaftGuards guards;
+    private final TableMerger merger;
+    private final int snapshotEvery;
     /** The sessions whose batch this leader has appended and not applied yet. */
     private final Map<Long, Long> underWay = new HashMap<>();
 
@@ -59,6 +63,10 @@ final class Voter {
 
     private boolean closed;
     private boolean timerStarted;
+    private boolean tidying;
+
+    /** The next task of the library runs at once, so that no entry is applied before it. */
+    private boolean inline;
 
     interface Effects {
         void send(VoterId to, RaftWire.Message message);
@@ -78,7 +86,9 @@ final class Voter {
         this.file = file;
         this.loop = loop;
         this.effects = effects;
-        state = new LogState(file.identity().history());
+        this.snapshotEvery = snapshotEvery;
+        state = new LogState(file.identity().history(), file.tables());
+        merger = new TableMerger(file.tables(), loop);
         Ports ports = new Ports();
         node = RaftNode.newBuilder()
                 .setGroupId(RaftWire.GROUP_ID)
@@ -130,6 +140,7 @@ final class Voter {
     /** From now on nothing that the library does has an effect. */
     void close() {
         closed = true;
+        merger.close();
     }
 
     private void later(Runnable task) {
@@ -153,6 +164,72 @@ final class Voter {
 
     void receive(RaftWire.Message message, long sendersLast) {
         guards.deliver(RaftWire.model(message), sendersLast);
+    }
+
+    /** The table whose base must be fetched before this message can be received. */
+    Optional<String> lacking(RaftWire.Message message) {
+        return Optional.ofNullable(message.load().chunk())
+                .filter(chunk -> chunk.index() > applied)
+                .flatMap(file::lacking);
+    }
+
+    /** The base of a table, for another node. It stays as it is for a moment. */
+    Optional<TableDisk.Base> lend(String table) {
+        merger.hold();
+        return state.tables().bases().stream()
+                .filter(base -> base.table().equals(table))
+                .findFirst();
+    }
+
+    /** A closed layer leaves the heap in two steps: a snapshot, then the merge. */
+    private void tidy() {
+        tidying = false;
+        if (state.tables().closed().anyMatch(layer -> layer.end() > file.snapshotIndex()) && isFarFromSnapshots()) {
+            inline = true;
+            try {
+                node.takeSnapshot();
+            } finally {
+                inline = false;
+            }
+        }
+        merger.merge(state.tables(), file.snapshotIndex());
+    }
+
+    /** The library keeps a tenth of the entries before a snapshot, and corrupts its log if an earlier one has dropped them. */
+    private boolean isFarFromSnapshots() {
+        long kept = Math.max(1, snapshotEvery / 10);
+        return applied - file.snapshotIndex() > kept && snapshotEvery - applied % snapshotEvery > kept;
+    }
+
+    private void tidySoon() {
+        if (!tidying) {
+            tidying = true;
+            later(this::tidy);
+        }
+    }
+
+    /** Once the snapshot is on disk, no other bases are needed for a start. */
+    private void retainAfter(long snapshotIndex) {
+        List<TableDisk.Base> named = state.tables().bases();
+        later(() -> {
+            if (file.snapshotIndex() == snapshotIndex) {
+                file.tables()
+                        .retain(Stream.concat(named.stream(), state.tables().bases().stream())
+                                .toList());
+            }
+            tidySoon();
+        });
+    }
+
+    /** Slows this voter down to the speed of its disk. */
+    private void limitHeap() {
+        try {
+            if (merger.isFull(state.tables())) {
+                merger.mergeNow(state.tables(), file.snapshotIndex());
+            }
+        } catch (IOException e) {
+            fail(String.valueOf(e.getMessage()));
+        }
     }
 
     LogState state() {
@@ -207,8 +284,8 @@ final class Voter {
     }
 
     /** Replies when a majority has confirmed that this node still leads. */
-    void read(Frame.Read read, Consumer<Frame> reply) {
-        node.<Frame.Found>query(read, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
+    void read(Frame.Call read, Consumer<Frame> reply) {
+        node.<Frame>query(read, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
                 .thenAccept(result -> {
                     if (!closed) {
                         reply.accept(result.getResult());
@@ -233,7 +310,12 @@ final class Voter {
     private final class Ports implements RaftNodeExecutor, Transport, StateMachine {
         @Override
         public void execute(Runnable task) {
-            later(task);
+            if (inline) {
+                inline = false;
+                task.run();
+            } else {
+                later(task);
+            }
         }
 
         @Override
@@ -274,9 +356,16 @@ final class Voter {
             if (operation instanceof Frame.Read read) {
                 return state.read(read);
             }
+            if (operation instanceof Frame.Select select) {
+                return state.select(select);
+            }
             return guarded(() -> {
                 Optional<Frame.Done> done = state.apply(index, (LogState.Part) operation);
                 advanced(index);
+                if (done.isPresent()) {
+                    limitHeap();
+                    tidySoon();
+                }
                 return done;
             });
         }
@@ -284,14 +373,16 @@ final class Voter {
         @Override
         public void takeSnapshot(long index, Consumer<Object> chunks) {
             guarded(state::snapshot).forEach(chunks);
+            retainAfter(index);
         }
 
         @Override
         public void installSnapshot(long index, List<Object> chunks) {
             List<LogState.Piece> pieces =
                     chunks.stream().map(LogState.Piece.class::cast).toList();
-            state = guarded(() -> LogState.restore(file.identity().history(), pieces));
+            state = guarded(() -> LogState.restore(file.identity().history(), file.tables(), pieces, index));
             advanced(index);
+            retainAfter(index);
         }
 
         private void advanced(long index) {

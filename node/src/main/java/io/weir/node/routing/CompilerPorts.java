@@ -5,6 +5,7 @@ import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.concurrency.ConcurrencyLimits;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.sessions.SessionService;
 import io.weir.node.state.Certificates;
@@ -40,5 +41,6 @@ public record CompilerPorts(
         IdentityProviders providers,
         ReplayDetector replays,
         Caches caches,
-        ConcurrencyLimits concurrency)
+        ConcurrencyLimits concurrency,
+        StoredConsumers consumers)
         implements AuthPorts {}

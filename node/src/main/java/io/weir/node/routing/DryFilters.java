@@ -96,7 +96,7 @@ public final class DryFilters {
     private String unlessConfigured() {
         List<String> names =
                 document.consumers().stream().map(one -> one.name()).toList();
-        return names.contains(consumer)
+        return inspector.consumers.find(consumer) != null
                 ? ""
                 : ", but no such consumer is configured" + Suggestion.didYouMean(consumer, names);
     }
@@ -129,7 +129,13 @@ public final class DryFilters {
                 ? Long.MAX_VALUE
                 : view.quota().requests() - view.quota().used();
         long left = Math.min(tokens, quota);
-        entry.note += left == Long.MAX_VALUE ? "; its owner did not reply" : "; " + Math.max(0, left) + " left";
+        if (left == Long.MAX_VALUE) {
+            entry.note += "; its owner did not reply";
+        } else if (Math.max(tokens, quota) == Long.MAX_VALUE) {
+            entry.note += "; " + Math.max(0, left) + " left";
+        } else {
+            entry.note += "; " + Math.max(0, tokens) + " left of the burst, " + Math.max(0, quota) + " of the quota";
+        }
         int cost = policy.cost().tokens();
         return left >= cost || policy.shadow()
                 ? Filter.Outcome.CONTINUE

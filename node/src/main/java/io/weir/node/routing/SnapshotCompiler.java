@@ -112,7 +112,8 @@ public final class SnapshotCompiler {
                         ports.providers(),
                         ports.replays(),
                         Caches.NONE,
-                        ports.concurrency()))
+                        ports.concurrency(),
+                        ports.consumers()))
                 .compile(0, "", document);
     }
 }

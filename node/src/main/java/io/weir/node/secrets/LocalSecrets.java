@@ -40,6 +40,7 @@ public final class LocalSecrets implements Secrets {
             case ENV -> variable(ref);
             case FILE -> file(ref);
             case SECRET -> cluster.read(ref);
+            case TEXT -> ref.name().getBytes(StandardCharsets.UTF_8);
         };
     }
 

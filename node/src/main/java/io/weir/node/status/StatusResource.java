@@ -127,12 +127,13 @@ public final class StatusResource implements AdminExtension {
             return refresh(cluster, MAX_AGE).thenApply(done -> AdminStreams.events("status", changes(ports, cluster)));
         });
         routes.add("GET", "/v1/whoami", AdminRole.VIEWER, "the caller's name and role", call -> {
-            call.allowQuery();
-            return AdminResponses.ok(new StatusReport.Identity(
-                    call.caller().name(),
-                    call.caller().roleWord(),
-                    call.caller().part()));
-        });
+                    call.allowQuery();
+                    return AdminResponses.ok(new StatusReport.Identity(
+                            call.caller().name(),
+                            call.caller().roleWord(),
+                            call.caller().part()));
+                })
+                .alsoForConsumerRole();
     }
 
     private CompletionStage<List<Finding>> brokenRoutes(List<ConfigService.Revision> all) {

@@ -64,6 +64,14 @@ public final class PrivateFiles {
         }
     }
 
+    /** Creates the directory if it is missing, so that it survives a power failure. */
+    public static void createFolder(Path folder) throws IOException {
+        if (Files.notExists(folder)) {
+            open(folder);
+            syncFolderOf(folder);
+        }
+    }
+
     /** Writes the file atomically, through {@code NAME.new}. On return it survives a power failure. */
     public static void replace(Path file, ByteBuffer... content) throws IOException {
         replace(file, channel -> {

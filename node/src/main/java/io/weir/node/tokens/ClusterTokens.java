@@ -20,11 +20,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
@@ -283,27 +281,29 @@ public final class ClusterTokens implements AdminTokens {
         /** @param digest SHA-256 of the presented token */
         Optional<Token> of(byte[] digest) {
             Optional<Token> found = Optional.empty();
-            for (Announced announced : current()) {
+            for (Announced announced : byId.values()) {
                 if (MessageDigest.isEqual(hash(digest, announced.salt), announced.hash)) {
-                    found = Optional.of(announced.token);
+                    Optional<Token> token = current(announced);
+                    found = token.isPresent() ? token : found;
                 }
             }
             return found;
         }
 
         Collection<Token> all() {
-            return current().stream().map(Announced::token).toList();
+            return byId.values().stream().flatMap(one -> current(one).stream()).toList();
         }
 
         /** That of a core node which has left is still listed, as expired, so that it can be deleted. */
-        private List<Announced> current() {
+        private Optional<Token> current(Announced one) {
             List<Member> present = members.get();
-            Set<String> ids = Members.ids(present);
-            Set<String> names = present.stream().map(Members::name).collect(Collectors.toSet());
-            return byId.values().stream()
-                    .filter(one -> one.edge.isEmpty() || ids.contains(one.edge))
-                    .map(one -> one.edge.isEmpty() && !names.contains(one.token.by()) ? expired(one) : one)
-                    .toList();
+            if (!one.edge.isEmpty()) {
+                return Optional.of(one.token)
+                        .filter(token -> Members.ids(present).contains(one.edge));
+            }
+            boolean stays =
+                    present.stream().anyMatch(member -> Members.name(member).equals(one.token.by()));
+            return Optional.of((stays ? one : expired(one)).token);
         }
 
         private static Announced expired(Announced one) {

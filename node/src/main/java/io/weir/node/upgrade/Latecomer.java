@@ -2,10 +2,10 @@ package io.weir.node.upgrade;
 
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.configuration.LoggedRevision;
-import io.weir.node.limits.decide.QuotaSheet;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Position;
+import io.weir.node.upgrade.decide.QuotaSheet;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,16 +35,28 @@ final class Latecomer {
                             .collect(Collectors.groupingBy(Change::set));
                     CompletionStage<?> all = mergeRevision(log, stored);
                     for (Map.Entry<String, List<Change>> set : bySet.entrySet()) {
-                        all = all.thenCompose(done -> log.read(set.getKey(), ClusterLog.TIMEOUT))
-                                .thenCompose(logged -> {
-                                    Command missing = missing(set.getValue(), logged, self);
-                                    return missing.changes().isEmpty()
-                                            ? CompletableFuture.completedFuture(null)
-                                            : write(log, missing);
-                                });
+                        all = all.thenCompose(done -> logged(log, set.getKey())).thenCompose(logged -> {
+                            Command missing = missing(set.getValue(), logged, self);
+                            return missing.changes().isEmpty()
+                                    ? CompletableFuture.completedFuture(null)
+                                    : write(log, missing);
+                        });
                     }
-                    return all;
+                    return all.thenCompose(done ->
+                            OldQuotas.carryOver(log, System.currentTimeMillis()).thenRun(() -> {}));
                 });
+    }
+
+    /** Sheets move from their set to the counted ones, and not back. */
+    private static CompletionStage<Map<String, String>> logged(ClusterLog log, String set) {
+        return log.read(set, ClusterLog.TIMEOUT)
+                .thenCompose(texts -> !set.startsWith(OldKeys.QUOTAS)
+                        ? CompletableFuture.completedFuture(texts)
+                        : log.read(OldQuotas.counted(set), ClusterLog.TIMEOUT).thenApply(counted -> {
+                            Map<String, String> all = new HashMap<>(counted);
+                            all.putAll(texts);
+                            return all;
+                        }));
     }
 
     private static CompletionStage<Position> write(ClusterLog log, Command command) {
@@ -71,6 +83,9 @@ final class Latecomer {
                     own ? Change.put(entry.set(), "late " + self, excess(entry.text(), logged.get(self))) : entry;
             if (!wanted.text().isEmpty() && !logged.containsKey(wanted.id())) {
                 conditions.add(Change.put(wanted.set(), wanted.id(), ""));
+                if (wanted.set().startsWith(OldKeys.QUOTAS)) {
+                    conditions.add(Change.put(OldQuotas.counted(wanted.set()), wanted.id(), ""));
+                }
                 changes.add(wanted);
             }
         }

@@ -3,11 +3,14 @@ package io.weir.node.usage;
 import io.weir.config.model.EnumNames;
 import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.log.RowNames;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Worker;
+import io.weir.protocol.admin.ConsumerUsage;
 import io.weir.protocol.admin.UsageReport;
+import io.weir.protocol.admin.UsageReport.Crash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -36,6 +39,9 @@ import java.util.stream.Stream;
 public final class ClusterUsage implements AutoCloseable {
     private static final NodeCalls.Topic<Tap, byte[]> LIVE =
             new NodeCalls.Topic<>("usage-live", Tap.class, byte[].class);
+    private static final NodeCalls.Topic<Boolean, Boolean> FLUSH =
+            new NodeCalls.Topic<>("usage-flush", Boolean.class, Boolean.class);
+    private static final Duration WRITE_DAILY = Duration.ofSeconds(3);
     private static final Duration DRAIN = Duration.ofMillis(100);
 
     private static final NodeCalls.Topic<Query, UsageReport> REPORT =
@@ -65,6 +71,9 @@ public final class ClusterUsage implements AutoCloseable {
     private final OnDemandTask draining = new OnDemandTask("usage-count", DRAIN, counting.scheduler(), this::drain);
     private final OnDemandTask compaction =
             new OnDemandTask("usage-compaction", COMPACT, reports.scheduler(), this::compactNow);
+    private final Optional<DailyUsage> daily;
+    private final OnDemandTask writing =
+            new OnDemandTask("usage-daily", WRITE_DAILY, counting.scheduler(), this::writeDaily);
     private final Function<Query, CompletionStage<UsageReport>> complete;
     private final Function<Query, CompletionStage<UsageReport>> stored;
     private final NodeCalls calls;
@@ -194,13 +203,29 @@ public final class ClusterUsage implements AutoCloseable {
      * @param periods each is read when it is needed; empty if it has expired by then
      * @param missing nodes whose latest counts may be missing
      */
-    public record Export(List<Supplier<CompletionStage<Optional<Counts>>>> periods, List<String> missing) {}
+    public record Export(
+            List<Supplier<CompletionStage<Optional<Counts>>>> periods, List<String> missing, List<Crash> crashes) {}
+
+    /** @param missing nodes whose latest requests may be missing */
+    public record KeyUses(Map<String, DailyUsage.KeyUse> byName, List<String> missing) {
+        public DailyUsage.KeyUse of(String key) {
+            return byName.getOrDefault(RowNames.bounded(key), new DailyUsage.KeyUse(0, 0, 0, 0));
+        }
+    }
+
+    /** Without a log, and so without daily counts. */
+    public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
+        this(folder, maxBytes, calls, clock, Optional.empty());
+    }
 
     /** Answers other nodes at once; periodic work begins with {@link #start}. */
-    public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
+    public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock, Optional<DailyUsage> daily)
+            throws IOException {
+        this.daily = daily;
+        calls.serve(FLUSH, any -> flushDaily());
         this.calls = calls;
         this.clock = clock;
-        collector = new UsageCollector(clock);
+        collector = new UsageCollector(clock, daily);
         store = new UsageStore(folder, maxBytes, clock);
         replicator = new UsageReplicator(collector, store, calls, disk, this::compactSoon);
         crashes = new CrashLog(folder, calls, disk, clock);
@@ -230,8 +255,64 @@ public final class ClusterUsage implements AutoCloseable {
         if (counted) {
             copies.changed();
             crashes.onTraffic();
+            if (daily.filter(DailyUsage::hasPending).isPresent()) {
+                writing.wake();
+            }
         }
         return counted;
+    }
+
+    private boolean writeDaily() {
+        return daily.filter(days -> !days.flush().getNow(false)).isPresent();
+    }
+
+    private CompletionStage<Boolean> flushDaily() {
+        return counting.call(() -> {
+                    collector.drain();
+                    return daily;
+                })
+                .thenCompose(
+                        days -> days.map(DailyUsage::flush).orElseGet(() -> CompletableFuture.completedFuture(true)));
+    }
+
+    /** Completes when the daily counts have all requests that have ended, with the nodes that have not confirmed it. */
+    private CompletionStage<List<String>> flushAll() {
+        return calls.callAll(FLUSH, true, WRITE_DAILY)
+                .thenApply(replies -> Stream.concat(
+                                replies.missing().stream(),
+                                replies.byNode().keySet().stream()
+                                        .filter(node -> !replies.byNode().getOrDefault(node, false)))
+                        .toList())
+                .thenCompose(calls::withCutOff);
+    }
+
+    /** The use of a consumer's API keys in that period. */
+    public CompletionStage<KeyUses> keys(String consumer, Duration period) {
+        LocalDate from = LocalDate.ofInstant(clock.instant().minus(period), ZoneOffset.UTC);
+        return daily.map(days -> flushAll().thenCompose(missing -> days.keys(consumer, from)
+                        .thenApply(uses -> new KeyUses(uses, missing))))
+                .orElseGet(() -> CompletableFuture.completedFuture(new KeyUses(Map.of(), List.of())));
+    }
+
+    /** See {@link DailyUsage#page}. The first page includes every request that had ended before the call. */
+    CompletionStage<ConsumerUsage> consumers(LocalDate from, LocalDate to, String prefix, String after, int limit) {
+        if (daily.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new ConsumerUsage(from.toString(), to.toString(), List.of(), "", List.of(), List.of()));
+        }
+        if (!after.isEmpty()) {
+            return daily.get().page(from, to, prefix, after, limit);
+        }
+        return flushAll().thenCompose(missing -> daily.get()
+                .page(from, to, prefix, after, limit)
+                .thenCombine(
+                        crashes.ofAllNodes(),
+                        (page, all) -> page.with(
+                                missing,
+                                CrashLog.within(
+                                        all,
+                                        from.atStartOfDay().toInstant(ZoneOffset.UTC),
+                                        to.atStartOfDay().toInstant(ZoneOffset.UTC)))));
     }
 
     private void compactSoon() {
@@ -270,12 +351,17 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Requests that could not be counted. */
     public long dropped() {
-        return collector.dropped();
+        return collector.dropped() + daily.map(DailyUsage::dropped).orElse(0L);
     }
 
     /** Hands all counts to the core nodes, before this one leaves. Never fails. */
     public CompletionStage<List<String>> handOver() {
-        return copies.handOver();
+        return copies.handOver()
+                .thenCombine(
+                        flushDaily()
+                                .toCompletableFuture()
+                                .completeOnTimeout(false, WRITE_DAILY.toMillis(), TimeUnit.MILLISECONDS),
+                        (missing, written) -> missing);
     }
 
     /** Includes every request that had ended before the call, and has stored them on all core nodes that are not missing. */
@@ -294,10 +380,14 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Includes every request that had ended before the call. Only on a core node. */
     public CompletionStage<Export> export() {
-        return copies.pullAll(true)
+        return flushAll()
+                .thenCompose(flushed -> copies.pullAll(true))
                 .thenCompose(calls::withCutOff)
-                .thenCompose(missing -> disk.call(() ->
-                        new Export(store.exported().stream().map(this::reader).toList(), missing)));
+                .thenCompose(missing -> crashes.ofAllNodes()
+                        .thenCompose(all -> disk.call(() -> new Export(
+                                store.exported().stream().map(this::reader).toList(),
+                                missing,
+                                CrashLog.within(all, Instant.MIN, Instant.MAX)))));
     }
 
     private Supplier<CompletionStage<Optional<Counts>>> reader(UsageStore.Segment period) {
@@ -327,6 +417,11 @@ public final class ClusterUsage implements AutoCloseable {
             compactSoon();
             return added;
         });
+    }
+
+    /** Those of a backup, so that reports of its counts name them. */
+    public CompletionStage<Void> restoreCrashes(List<Crash> all) {
+        return CompletableFuture.runAsync(() -> crashes.addAll(all), disk.executor());
     }
 
     /** A member has been removed without leaving. */

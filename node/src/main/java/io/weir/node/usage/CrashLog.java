@@ -95,9 +95,19 @@ final class CrashLog {
         disk.executor().execute(() -> add(crash(node, time.minus(PRECISION), time)));
     }
 
-    private synchronized void add(Crash crash) {
-        if (!crashes.contains(crash)) {
-            crashes.add(crash);
+    private void add(Crash crash) {
+        addAll(List.of(crash));
+    }
+
+    synchronized void addAll(List<Crash> more) {
+        List<Crash> added = more.stream()
+                .filter(crash -> crash.node().matches("\\S+")
+                        && isTime(crash.from())
+                        && isTime(crash.to())
+                        && !crashes.contains(crash))
+                .toList();
+        if (!added.isEmpty()) {
+            crashes.addAll(added);
             crashes.subList(0, Math.max(0, crashes.size() - MAX)).clear();
             write(
                     log,

@@ -9,6 +9,7 @@ import io.weir.config.parse.Suggestion;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.http.value.Unicode;
 import java.net.URLEncoder;
@@ -35,8 +36,10 @@ public final class NameCheck {
 
     private final ConfigService config;
     private final ClusterUsage usage;
+    private final StoredConsumers stored;
 
-    public NameCheck(ConfigService config, ClusterUsage usage) {
+    public NameCheck(ConfigService config, ClusterUsage usage, StoredConsumers stored) {
+        this.stored = stored;
         this.config = config;
         this.usage = usage;
     }
@@ -66,7 +69,7 @@ public final class NameCheck {
     public CompletionStage<Optional<String>> of(Dimension dimension, String name, Instant from) {
         List<String> configured =
                 configured(config.live().document(), dimension).toList();
-        if (configured.contains(name)) {
+        if (configured.contains(name) || dimension == Dimension.CONSUMER && stored.has(name)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         List<String> versions = configured.stream()

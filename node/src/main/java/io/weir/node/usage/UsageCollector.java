@@ -7,7 +7,9 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** Counts this node's requests by minute, away from the event loops. Thread-safe; never waits for the disk. */
 final class UsageCollector {
@@ -17,6 +19,7 @@ final class UsageCollector {
     private static final int MAX_TAPS = 16;
 
     private final InstantSource clock;
+    private final @Nullable DailyUsage daily;
     private final List<UsageQueue> queues = new CopyOnWriteArrayList<>();
     private final List<UsageTable> taps = new ArrayList<>();
     private final List<Content> unsaved = new ArrayList<>();
@@ -30,8 +33,9 @@ final class UsageCollector {
     /** Nothing else ever counts under this number, not even this node after a restart. */
     private long origin = newOrigin();
 
-    UsageCollector(InstantSource clock) {
+    UsageCollector(InstantSource clock, Optional<DailyUsage> daily) {
         this.clock = clock;
+        this.daily = daily.orElse(null);
     }
 
     private static long newOrigin() {
@@ -51,7 +55,7 @@ final class UsageCollector {
             encode();
             origin = now < minute ? newOrigin() : origin; // a clock that was set back must not overwrite a minute
             minute = now;
-            current = new UsageTable();
+            current = current.nextMinute();
             encodedRequests = 0;
         }
         queues.forEach(queue -> queue.drain(this::add));
@@ -67,6 +71,9 @@ final class UsageCollector {
 
     private void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros, long cost) {
         counted = true;
+        if (daily != null && !key.consumer().isEmpty()) {
+            daily.add(key, bytesIn, bytesOut, cost, second);
+        }
         current.add(key, false, bytesIn, bytesOut, micros, cost, second);
         for (int i = 0; i < taps.size(); i++) {
             taps.get(i).add(key, true, bytesIn, bytesOut, micros, cost, second);

@@ -17,10 +17,13 @@ import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import io.weir.protocol.http.value.Unicode;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -76,6 +79,12 @@ public final class UsageResource implements AdminExtension {
                         AdminRole.VIEWER,
                         "requests, errors, bytes and latency of all nodes in a period",
                         this::report)
+                .add(
+                        "GET",
+                        "/v1/usage/consumers",
+                        AdminRole.VIEWER,
+                        "a page of the exact sums of each consumer over whole days",
+                        this::consumers)
                 .add("GET", "/v1/usage/live", AdminRole.VIEWER, "the same for the next seconds", this::live);
     }
 
@@ -112,6 +121,39 @@ public final class UsageResource implements AdminExtension {
                 .thenApply(report -> format == Format.JSON
                         ? AdminResponses.json(200, report)
                         : NameCheck.withHeader(csvResponse(query, report), report.unknown()));
+    }
+
+    private CompletionStage<HttpResponse> consumers(AdminRequest call) {
+        call.allowQuery("from", "to", "prefix", "after", "limit");
+        call.rejectRepeatedQuery();
+        LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
+        LocalDate from = day(call, "from").orElse(today);
+        LocalDate to = day(call, "to").orElse(today.plusDays(1));
+        if (!from.isBefore(to)) {
+            throw AdminException.badRequest("from", "The period is empty.", "a date before " + to);
+        }
+        LocalDate kept = today.minusDays(DailyUsage.KEPT_DAYS);
+        if (from.isBefore(kept)) {
+            throw AdminException.badRequest(
+                    "from", "The daily counts of consumers are kept from " + kept + " on.", "a later date");
+        }
+        return usage.consumers(
+                        from,
+                        to,
+                        Unicode.normalize(call.query("prefix").orElse("")),
+                        call.query("after").orElse(""),
+                        call.number("limit", 1, 10_000, 1_000))
+                .thenCompose(AdminResponses::ok);
+    }
+
+    private static Optional<LocalDate> day(AdminRequest call, String name) {
+        return call.query(name).map(text -> {
+            try {
+                return LocalDate.parse(text);
+            } catch (DateTimeException e) {
+                throw AdminException.invalidValue(name, text, "a date, such as 2027-01-01; days begin in UTC");
+            }
+        });
     }
 
     private CompletionStage<UsageReport> checked(AdminRequest call, UsageReport report) {
@@ -222,6 +264,9 @@ public final class UsageResource implements AdminExtension {
         }
         HttpResponse response = AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv.toString())
                 .addHeader(AdminResponses.header("Weir-Period", report.from() + "/" + report.to()));
+        if (report.merged() > 0) {
+            response = response.addHeader(AdminResponses.header("Weir-Merged", Long.toString(report.merged())));
+        }
         if (!report.crashes().isEmpty()) {
             response = response.addHeader(AdminResponses.header(
                     "Weir-Crashes",

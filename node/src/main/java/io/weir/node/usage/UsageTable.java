@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,9 @@ final class UsageTable {
     static final int MAX_COMBINATIONS = 15_000;
     static final int MAX_CONSUMER_ROWS = 40_000;
     static final int MAX_ENDPOINT_ROWS = 10_000;
+
+    /** Of each kind, in a minute that has too many consumers anyway. Keeping more would cost a third of a node's CPU. */
+    static final int CROWDED_ROWS = 2_000;
 
     /** Of what follows the rows of version 1. Release 0.2.0 stops reading before it, and adds up rows that it cannot tell apart. */
     private static final int VERSION = 2;
@@ -125,6 +129,14 @@ final class UsageTable {
         requests++;
         byConsumer.of(live ? key : key.withEndpoint("")).add(bytesIn, bytesOut, micros, cost, nowSeconds);
         summary.of(key.withoutConsumer()).add(bytesIn, bytesOut, micros, cost, nowSeconds);
+    }
+
+    /** The table for the minute after this one. It keeps fewer rows once it has too many consumers, and at once if this one had. */
+    UsageTable nextMinute() {
+        UsageTable next = new UsageTable();
+        next.byConsumer.shrinks = true;
+        next.byConsumer.crowded = byConsumer.lost.cardinality() > MAX_CONSUMER_ROWS - CROWDED_ROWS;
+        return next;
     }
 
     /** Adds a shorter period, without its endpoints. */
@@ -230,22 +242,38 @@ final class UsageTable {
     private static final class Rows {
         private final Map<Key, UsageCounts> rows = new HashMap<>();
         private int mergeAt = 2 * MAX_COMBINATIONS;
+        boolean shrinks;
+        boolean crowded;
+
+        /** A bit for each row that has lost its consumer, by its hash. */
+        final BitSet lost = new BitSet();
 
         UsageCounts of(Key key) {
             UsageCounts known = rows.get(key);
             if (known != null) {
                 return known;
             }
-            if (rows.size() >= mergeAt) {
+            if (rows.size() >= (crowded ? 3 * CROWDED_ROWS : mergeAt)) {
                 mergeRarest(Key::hasEndpoint, MAX_ENDPOINT_ROWS, rare -> rare.withEndpoint(OTHER));
                 mergeRarest(
                         row -> !row.hasEndpoint() && !row.route.equals(OTHER),
-                        MAX_COMBINATIONS,
+                        crowded ? CROWDED_ROWS : MAX_COMBINATIONS,
                         rare -> rare.merged(true));
-                mergeRarest(row -> row.route.equals(OTHER), MAX_CONSUMER_ROWS, rare -> rare.merged(false));
+
+                mergeRarest(
+                        row -> row.route.equals(OTHER),
+                        crowded ? CROWDED_ROWS : MAX_CONSUMER_ROWS,
+                        this::withoutConsumer);
+
+                crowded |= shrinks && !lost.isEmpty();
                 mergeAt = rows.size() + MAX_COMBINATIONS;
             }
             return rows.computeIfAbsent(key, any -> new UsageCounts());
+        }
+
+        private Key withoutConsumer(Key rare) {
+            lost.set((rare.hashCode() * 0x9E3779B1) >>> 12);
+            return rare.merged(false);
         }
 
         private void mergeRarest(Predicate<Key> among, int keep, UnaryOperator<Key> coarser) {

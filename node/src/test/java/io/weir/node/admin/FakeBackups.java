@@ -2,6 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.backup.BackupService;
+import io.weir.node.backup.TablePage;
 import io.weir.protocol.admin.RestoreReport;
 import java.util.List;
 import java.util.Map;
@@ -33,5 +34,20 @@ public final class FakeBackups implements BackupService {
         restored.add(backup);
         return CompletableFuture.completedFuture(
                 new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of()));
+    }
+
+    @Override
+    public CompletionStage<List<String>> tableNames() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public CompletionStage<TablePage> read(String table, byte[] from) {
+        throw new UnsupportedOperationException("there are no tables");
+    }
+
+    @Override
+    public CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
+        return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
     }
 }

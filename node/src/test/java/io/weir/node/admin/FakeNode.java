@@ -26,6 +26,7 @@ import io.weir.node.status.DiagnosticsTest;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.TestConsumers;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
@@ -146,7 +147,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 () -> CompletableFuture.completedFuture(Map.of()),
                 DiagnosticsTest.resource(logCalls, names()),
                 () -> new NodeResources(0, 1, 3, 100, 2, 100, false),
-                backups);
+                backups,
+                new TestConsumers().store(() -> config.live().document().consumers()));
         return new AdminServices(
                 facts,
                 this,

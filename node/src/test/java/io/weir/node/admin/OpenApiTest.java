@@ -10,6 +10,8 @@ import io.weir.protocol.admin.CertificatesReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.ConcurrencyReport;
 import io.weir.protocol.admin.ConfigReport;
+import io.weir.protocol.admin.ConsumerReports;
+import io.weir.protocol.admin.ConsumerUsage;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.ErrorsReport;
 import io.weir.protocol.admin.ExplainReport;
@@ -151,6 +153,14 @@ class OpenApiTest {
             Map.entry("IssuedToken", TokensReport.Issued.class),
             Map.entry("Restore", RestoreReport.class),
             Map.entry("RestoredUsage", RestoreReport.Usage.class),
+            Map.entry("RestoredRows", RestoreReport.Rows.class),
+            Map.entry("ImportedConsumers", ConsumerReports.Imported.class),
+            Map.entry("RejectedLine", ConsumerReports.RejectedLine.class),
+            Map.entry("NewApiKey", ConsumerReports.NewKey.class),
+            Map.entry("ConsumerDeletion", ConsumerReports.Deleted.class),
+            Map.entry("MovedConsumers", ConsumerReports.Moved.class),
+            Map.entry("ConsumerUsage", ConsumerUsage.class),
+            Map.entry("ConsumerUsageRow", ConsumerUsage.Row.class),
             Map.entry("Audit", AuditReport.class),
             Map.entry("AuditEntry", AuditReport.Entry.class),
             Map.entry("Certificates", CertificatesReport.class),

@@ -120,6 +120,7 @@ final class ProcessDashboardTest {
                 this::revertsOneChange,
                 this::uploadsACertificateAndFindsItAudited,
                 this::watchesAndAbortsARollout,
+                this::managesStoredConsumers,
                 this::listsManyRoutesAndEndpoints,
                 this::viewerOnlyReadsUntilRevoked,
                 this::noticesThatTheNodeIsGone,
@@ -379,6 +380,30 @@ final class ProcessDashboardTest {
         press("API versions");
         browser.awaitText("Deprecated", "6 callers", "zoë & co");
         inspect("versions");
+    }
+
+    private void managesStoredConsumers() throws IOException {
+        String lines = IntStream.range(100, 250)
+                .mapToObj(number -> "{\"name\":\"s-%d\",\"external-id\":\"<b>%d\",\"disabled\":%b}\n"
+                        .formatted(number, number, number == 101))
+                .collect(Collectors.joining());
+        cluster.send(0, "POST", "/v1/consumers", "application/x-ndjson", lines);
+        press("Consumers");
+        press("Stored");
+        browser.awaitText("<b>199", "Disabled");
+        inspect("stored-consumers");
+        press("Next page");
+        browser.awaitText("s-249");
+        press("New consumer…");
+        fill("name", "late" + Chromium.ENTER);
+        assertThat(get("/shop/v2/", shownKey()).status()).isEqualTo(200);
+        browser.type("//input[@placeholder='Name starts with']", "la" + Chromium.ENTER);
+        press("late");
+        press("Change plan…");
+        fill("plan", "tiny" + Chromium.ENTER);
+        browser.awaitText("Plan tiny · Stored", "Valid");
+        assertThat(api("/v1/consumers/late").path("plan").asText()).isEqualTo("tiny");
+        inspect("stored-consumer");
     }
 
     private void editsAppliesAndRestores() throws IOException {

@@ -61,7 +61,16 @@ class RolesTest {
         "DELETE /v1/config/upstreams/{name}/endpoints/{endpoint}: admin",
         "GET /v1/routes: viewer",
         "GET /v1/apis/{api}/versions: viewer",
+        "GET /v1/consumers: viewer",
+        "POST /v1/consumers: consumers",
+        "GET /v1/consumers/{name}: viewer",
+        "PUT /v1/consumers/{name}: consumers",
+        "PATCH /v1/consumers/{name}: consumers",
+        "DELETE /v1/consumers/{name}: consumers",
         "GET /v1/consumers/{name}/keys: viewer",
+        "POST /v1/consumers/{name}/keys: consumers",
+        "DELETE /v1/consumers/{name}/keys/{key}: consumers",
+        "POST /v1/config/move-consumers: admin",
         "POST /v1/config/revisions/{id}/revert: admin",
         "GET /v1/upstreams: viewer",
         "POST /v1/upstreams/{upstream}/endpoints/{endpoint}/drain: operator",
@@ -83,6 +92,7 @@ class RolesTest {
         "DELETE /v1/maintenance/{policy}: operator",
         "GET /v1/usage: viewer",
         "GET /v1/usage/live: viewer",
+        "GET /v1/usage/consumers: viewer",
         "GET /v1/limits: viewer",
         "GET /v1/limits/consumers: viewer",
         "DELETE /v1/limits: operator",
@@ -108,6 +118,7 @@ class RolesTest {
         "GET /v1/audit: viewer",
         "POST /v1/backup: admin",
         "POST /v1/restore: admin",
+        "POST /v1/restore/rows: admin",
         "POST /v1/restore/usage: admin",
         "GET /v1/certificates: viewer",
         "GET /v1/certificates/{name}: viewer",
@@ -115,6 +126,8 @@ class RolesTest {
         "DELETE /v1/certificates/{name}: admin",
         "POST /v1/certificates/{name}/order: admin",
     };
+
+    private static final List<AdminRole> READERS = List.of(AdminRole.VIEWER, AdminRole.OPERATOR, AdminRole.ADMIN);
 
     private final FakeNode node = new FakeNode();
     private AdminClient admin;
@@ -147,7 +160,7 @@ class RolesTest {
                 String[] parts = row.split(": | ");
                 AdminRole needed = AdminRole.of(parts[2]).orElse(AdminRole.VIEWER);
                 HttpResponse<String> response = ask(parts[0], parts[1], secret);
-                if (role.includes(needed)) {
+                if (role == AdminRole.CONSUMERS ? isForTheConsumerRole(parts[1], parts[2]) : role.includes(needed)) {
                     assertThat(response.statusCode()).as(role + " " + row).isNotIn(401, 403);
                 } else {
                     assertThat(response.statusCode()).as(role + " " + row).isEqualTo(403);
@@ -159,6 +172,10 @@ class RolesTest {
             }
         }
         assertThat(node.drained).as("the operator may").isEmpty();
+    }
+
+    private static boolean isForTheConsumerRole(String path, String needed) {
+        return needed.equals("anybody") || path.startsWith("/v1/consumers") || path.equals("/v1/whoami");
     }
 
     @Test
@@ -175,7 +192,7 @@ class RolesTest {
                     && !parts[1].startsWith("/v1/rollouts/")) {
                 assertThat(ask(parts[0], parts[1], secret).statusCode() == 403)
                         .as(row)
-                        .isEqualTo(parts[2].equals("admin") || parts[2].equals("operator"));
+                        .isEqualTo(List.of("admin", "operator", "consumers").contains(parts[2]));
             }
         }
     }
@@ -211,7 +228,7 @@ class RolesTest {
                 Configuration.of("weir: 1\nconsumers: [{name: acme, groups: [gold], basic: {username: bob, password: \""
                         + hash + "\"}}]");
         node.live = new ConfigService.Live(13, "", configuration);
-        for (AdminRole role : AdminRole.values()) {
+        for (AdminRole role : READERS) {
             for (String form : List.of("application/yaml", "application/json")) {
                 HttpResponse<String> response = admin.send(admin.anonymous("/v1/config")
                         .header("Accept", form)
@@ -226,7 +243,7 @@ class RolesTest {
     @Test
     void onlyWhoMayChangeThemSeesComments() throws Exception {
         node.live = new ConfigService.Live(13, "", Configuration.of("weir: 1 # the key is k-123\n"));
-        for (AdminRole role : AdminRole.values()) {
+        for (AdminRole role : READERS) {
             HttpResponse<String> response = admin.send(admin.anonymous("/v1/config")
                     .header("Authorization", "Bearer " + node.tokens.secretOf("c-" + role.word(), role)));
             assertThat(response.body()).startsWith("weir: 1");

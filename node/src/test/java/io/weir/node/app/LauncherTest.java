@@ -277,7 +277,9 @@ class LauncherTest {
 
     /** A distribution with files in place of the jars and the flags; its launcher. */
     private Path installation() throws IOException {
-        for (String jar : "weir-node weir-cli jackson-core jackson-databind jackson-annotations snakeyaml".split(" ")) {
+        for (String jar :
+                "weir-node weir-cli jackson-core jackson-databind jackson-annotations jackson-dataformat-csv snakeyaml"
+                        .split(" ")) {
             script("weir-test/lib/" + jar + "-1.jar", "");
         }
         script("weir-test/jvm/node.args", "");

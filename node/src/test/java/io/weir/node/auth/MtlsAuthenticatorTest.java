@@ -7,8 +7,10 @@ import io.weir.config.model.Credential;
 import io.weir.node.auth.Authenticator.Result;
 import io.weir.node.auth.Authenticators.MtlsAuthenticator;
 import io.weir.node.auth.decide.ClientCertificateNames;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestConsumers;
 import io.weir.node.testkit.TestExchange;
 import java.util.List;
 import java.util.Locale;
@@ -46,12 +48,27 @@ final class MtlsAuthenticatorTest {
             })
     void aConsumerIsKnownByItsCertificate(String by, String declared, String expected, String reason) {
         String name = declared.equals("FINGERPRINT") ? fingerprint() : declared;
-        Result result = authenticator(by, consumer("acme", name))
-                .authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
-        String found = result instanceof Result.ValidCredential known
+        assertThat(who(authenticator(by, consumer("acme", name)))).as(reason).isEqualTo(expected);
+        assertThat(who(authenticator(by, new TestConsumers().with(consumer("acme", name)))))
+                .as("stored: " + reason)
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aStoredConsumerReplacesTheCertificatesOfAConfiguredOneAlsoOnAnOpenConnection() {
+        TestConsumers consumers = new TestConsumers();
+        Authenticator authenticator =
+                authenticator("san-dns", consumers.stored, consumer("acme", "billing.example.com"));
+        assertThat(who(authenticator)).isEqualTo("acme");
+        consumers.with(consumer("acme", "other.example.com"));
+        assertThat(who(authenticator)).isEqualTo("nobody");
+    }
+
+    private static String who(Authenticator authenticator) {
+        Result result = authenticator.authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
+        return result instanceof Result.ValidCredential known
                 ? known.identity().consumer().name()
                 : "nobody";
-        assertThat(found).as(reason).isEqualTo(expected);
     }
 
     @Test
@@ -88,9 +105,13 @@ final class MtlsAuthenticatorTest {
     }
 
     private static Authenticator authenticator(String by, Consumer... consumers) {
+        return authenticator(by, StoredConsumers.NONE, consumers);
+    }
+
+    private static Authenticator authenticator(String by, StoredConsumers stored, Consumer... consumers) {
         Credential.By kind = Credential.By.valueOf(by.toUpperCase(Locale.ROOT).replace('-', '_'));
         return new MtlsAuthenticator(
-                new Credential.Mtls(kind), new ConsumerIndex(List.of(consumers), Revocations.NONE));
+                new Credential.Mtls(kind), new ConsumerIndex(List.of(consumers), Revocations.NONE, stored));
     }
 
     private static Consumer consumer(String name, String certificate) {

@@ -17,6 +17,7 @@ import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.Signers;
 import io.weir.node.testkit.SwitchedRevocations;
+import io.weir.node.testkit.TestConsumers;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,8 @@ final class SignatureKeysTest {
 
     private final SwitchedRevocations revocations = new SwitchedRevocations();
 
+    private final TestConsumers stored = new TestConsumers();
+
     private SignatureKeys keys(Consumer... consumers) {
         CompilerPorts ports = FakePorts.asking(
                         call -> CompletableFuture.failedFuture(new IOException("nobody")),
@@ -50,7 +53,7 @@ final class SignatureKeysTest {
                         Runnable::run)
                 .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         AuthenticatorContext parts = new AuthenticatorContext(
-                new ConsumerIndex(List.of(consumers), revocations),
+                new ConsumerIndex(List.of(consumers), revocations, stored.stored),
                 ports,
                 new AuthenticationState(ports),
                 new CredentialStripper(false),
@@ -94,6 +97,20 @@ final class SignatureKeysTest {
         assertThat(who(keys, "b", TWO, NOON)).isEqualTo("beta");
         assertThat(who(keys, "a", TWO, NOON)).isNull();
         assertThat(who(keys, "b", ONE, NOON)).isNull();
+    }
+
+    @Test
+    void aStoredConsumerHasItsPublicKeyAsTextAndReplacesAConfiguredOne() {
+        RequestSigner signer = Signers.of(SignatureAlgorithm.ED25519);
+        SecretRef pem = new SecretRef(SecretRef.Kind.TEXT, new String(signer.material(), StandardCharsets.US_ASCII));
+        SignatureKeys keys = keys(consumer("acme", key("a", "ONE")));
+        stored.with(consumer(
+                "acme",
+                new SignatureKey(
+                        "new", SignatureAlgorithm.ED25519, pem, Optional.empty(), Optional.empty(), List.of())));
+
+        assertThat(who(keys, "new", signer, NOON)).isEqualTo("acme");
+        assertThat(who(keys, "a", ONE, NOON)).isNull();
     }
 
     @Test

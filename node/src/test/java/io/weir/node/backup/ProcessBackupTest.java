@@ -1,28 +1,22 @@
 package io.weir.node.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.cli.Cli;
-import io.weir.cli.Terminal;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +49,7 @@ class ProcessBackupTest {
     void restoresIntoTheRunningClusterAndIntoANewOne() throws IOException {
         try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, DOCUMENT)) {
             port = first.dataPort(0);
+            crash(first);
             fill(first);
             weir(first, 0, "backup saved");
             restoreIntoRunning(first);
@@ -62,6 +57,14 @@ class ProcessBackupTest {
         try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, EMPTY)) {
             restoreIntoNew(second);
         }
+    }
+
+    private void crash(ProcessCluster cluster) {
+        assertThat(status("/private", "")).isEqualTo(401);
+        Await.until(
+                () -> "the node has begun to count", () -> Files.exists(folder.resolve("first/node-0/usage/counting")));
+        cluster.node(0).kill();
+        cluster.startAgain(0);
     }
 
     private void fill(ProcessCluster cluster) throws IOException {
@@ -94,7 +97,8 @@ class ProcessBackupTest {
                         "set back 1 quota count, by 1 request",
                         "add --yes");
         assertThat(status("/private", acme)).isEqualTo(401);
-        String state = cluster.post(0, "/v1/backup", "", cluster.token()).body().replaceAll("\\{\"usage.*\n", "");
+        String state =
+                cluster.post(0, "/v1/backup", "", cluster.token()).body().replaceAll("\\{\"(usage|rows).*\n", "");
         assertThat(cluster.post(0, "/v1/restore?plan=outdated", state, cluster.token())
                         .statusCode())
                 .isEqualTo(409);
@@ -114,6 +118,7 @@ class ProcessBackupTest {
         }
         weir(cluster, 0, "restore saved --yes");
         assertRestored(cluster, 1);
+        assertThat(json(cluster, "/v1/usage/consumers").path("crashes")).hasSize(1);
         assertThat(cluster.get(0, "/v1/certificates")).contains("shop.example.com");
         assertThat(status("/counted", "")).isEqualTo(200);
         assertThat(status("/counted", "")).isEqualTo(200);
@@ -164,26 +169,7 @@ class ProcessBackupTest {
         return output.lines().findFirst().orElseThrow();
     }
 
-    /** Returns stdout, then stderr. */
     private String weir(ProcessCluster cluster, int status, String line) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Map<String, String> environment = Map.of(
-                "WEIR_SERVER", cluster.admin(0, "").toString(),
-                "WEIR_TOKEN_FILE", "first/admin-token",
-                "WEIR_BACKUP_PASSPHRASE", "a passphrase for tests");
-        int exit = Cli.run(
-                new Terminal(
-                        InputStream.nullInputStream(),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        environment,
-                        folder,
-                        false,
-                        false),
-                line.split(" "));
-        String output = out.toString(UTF_8) + err.toString(UTF_8);
-        assertThat(exit).as("weir %s: %s", line, output).isEqualTo(status);
-        return output;
+        return TestCli.run(cluster, folder, folder.resolve("first/admin-token"), status, line);
     }
 }

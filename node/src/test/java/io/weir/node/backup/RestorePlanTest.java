@@ -2,22 +2,16 @@ package io.weir.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.limits.decide.QuotaSheet;
 import io.weir.node.log.Change;
 import io.weir.node.testkit.Secret;
 import java.util.Base64;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RestorePlanTest {
-    private static final long RUN = 7;
-    private static final long KEY = 1;
-    private static final String QUOTA = "~quota-1";
 
     private static RestorePlan plan(String set, Map<String, String> live, Map<String, String> saved) {
-        return new RestorePlan(
-                Map.of(set, live), Map.of(set, saved), new RestorePlan.Target(Secret.of(1), "me", Set.of(RUN), 0));
+        return new RestorePlan(Map.of(set, live), Map.of(set, saved), new RestorePlan.Target(Secret.of(1), "me"));
     }
 
     @Test
@@ -71,33 +65,8 @@ class RestorePlanTest {
     }
 
     @Test
-    void setsQuotaCountsBackOnceWithoutTouchingTheSheetsOfNodes() {
-        Map<String, String> saved = Map.of("old", sheet(0, 30, 30));
-        RestorePlan plan = plan(QUOTA, Map.of("node", sheet(RUN, 100, 120)), saved);
-        assertThat(plan.afterRevision).containsExactly(Change.put(QUOTA, QuotaCounts.SHEET, sheet(0, -70, -70)));
-        assertThat(plan.undoneOther).containsExactly("set back 1 quota count, by 70 requests in all");
-
-        RestorePlan again =
-                plan(QUOTA, Map.of("node", sheet(RUN, 100, 120), QuotaCounts.SHEET, sheet(0, -70, -70)), saved);
-        assertThat(again.afterRevision).isEmpty();
-        assertThat(again.undoneOther).isEmpty();
-    }
-
-    @Test
     void listsWhatItTakesAway() {
-        assertThat(plan(QUOTA, Map.of("node", sheet(RUN, 10, 10)), Map.of("old", sheet(0, 30, 30))).undoneOther)
-                .containsExactly("raise 1 quota count");
         assertThat(plan("revocations", Map.of(), Map.of("id", "text")).undoneAccess)
                 .containsExactly("revoke id");
-    }
-
-    @Test
-    void savesReservesOnlyOfNodesThatHaveEnded() {
-        Map<String, String> sheets = Map.of("running", sheet(RUN, 10, 15), "crashed", sheet(RUN + 1, 100, 200));
-        assertThat(QuotaCounts.sum(sheets, Set.of(RUN), 0)).isEqualTo(sheet(0, 210, 210));
-    }
-
-    private static String sheet(long run, long used, long claimed) {
-        return new QuotaSheet(run, Map.of(KEY, new QuotaSheet.Row(used, claimed, 1_000))).encode();
     }
 }

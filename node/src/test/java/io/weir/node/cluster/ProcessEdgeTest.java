@@ -34,7 +34,7 @@ class ProcessEdgeTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;
     private static final int OTHER_EDGE = 2;
-    private static final int QUOTA = 5000;
+
     private static final String KEY = "a-key-that-somebody-lost";
     private static final String DOCUMENT =
             """
@@ -271,11 +271,10 @@ class ProcessEdgeTest {
         for (int i = 0; i < 5; i++) {
             assertThat(get(EDGE, "/many", "X-Client: a\r\n").status()).isEqualTo(200);
         }
-        assertThat(claimed()).as("with the reserve").isBetween(6, QUOTA);
         assertThat(cluster.node(EDGE).terminate()).isZero();
-        assertThat(claimed()).isEqualTo(5);
-        assertThat(cluster.get(CORE, "/v1/usage?by=route&format=csv")).contains("\nmany,5,");
         assertThat(roles(CORE)).hasSize(2);
+        assertThat(claimed()).as("all is reported, and no credit is lost").isEqualTo(5);
+        assertThat(cluster.get(CORE, "/v1/usage?by=route&format=csv")).contains("\nmany,5,");
         cluster.startAgain(EDGE);
         assertRevoked(EDGE);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.concurrency.HoldService.Hold;
 import io.weir.node.concurrency.decide.GateTable.Counts;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;
@@ -79,7 +80,8 @@ class ConcurrencyOverThreeNodesTest {
                 ports.providers(),
                 ports.replays(),
                 ports.caches(),
-                limits);
+                limits,
+                StoredConsumers.NONE);
     }
 
     @AfterAll

@@ -2,6 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.testkit.Hashes;
@@ -53,7 +54,8 @@ final class OutOfDateOnTheWireTest {
                 ports.providers(),
                 ports.replays(),
                 ports.caches(),
-                ports.concurrency());
+                ports.concurrency(),
+                StoredConsumers.NONE);
         return TestGateway.start(change, DOCUMENT.replace("@BODY@", body));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.node.auth.Revocations;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
@@ -158,7 +159,8 @@ final class RefusedCredentialsOnTheWireTest {
                 ports.providers(),
                 ports.replays(),
                 ports.caches(),
-                ports.concurrency());
+                ports.concurrency(),
+                StoredConsumers.NONE);
         return TestGateway.start(
                 change,
                 Documents.to(backend).route("policies: [in]").more(POLICIES).toString());

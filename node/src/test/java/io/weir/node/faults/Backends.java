@@ -35,6 +35,7 @@ final class Backends implements AutoCloseable {
               - { name: deny, rate-limit: { key: "header:X-Key", rate: %d/s, burst: %d, on-owner-unavailable: deny } }
               - { name: share, rate-limit: { key: "header:X-Key", rate: %2$d/s, burst: %3$d } }
               - { name: quota, rate-limit: { key: "header:X-Key", quota: { requests: %d, per: year, zone: %s } } }
+              - { name: credit, rate-limit: { key: "header:X-Key", quota: { requests: 10000, per: year, zone: %5$s } } }
               - { name: calm, rate-limit: { key: "header:X-Key", rate: 1000/s } }
             consumers:
               - { name: first, groups: [none] }
@@ -43,6 +44,7 @@ final class Backends implements AutoCloseable {
               - { name: deny, match: { path: /deny/** }, policies: [deny], to: plain }
               - { name: share, match: { path: /share/** }, policies: [share], to: plain }
               - { name: quota, match: { path: /quota/** }, policies: [quota], to: plain }
+              - { name: credit, match: { path: /credit/** }, policies: [credit], to: plain }
               - { name: slots, match: { path: /slots/** }, to: slots }
               - { name: session, match: { path: /session/** }, to: session }
               - { name: cookie, match: { path: /cookie/** }, to: cookie }

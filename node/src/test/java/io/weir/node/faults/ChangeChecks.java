@@ -99,7 +99,7 @@ final class ChangeChecks {
     /** All acknowledged revisions form one sequence: one content for each number, and later changes have higher numbers. */
     private List<Violation> forks() {
         List<Change> revisions = changes.stream()
-                .filter(change -> change.acknowledged() && change.operation() != Operation.REVOKE)
+                .filter(change -> change.acknowledged() && change.revision() > 0)
                 .toList();
         List<Violation> found = new ArrayList<>();
         for (Change later : revisions) {

@@ -51,6 +51,15 @@ class CheckerTest {
     }
 
     @Test
+    void aRequestOnCreditMustBeCountedInTheEnd() {
+        Event request = new Event.Request(0, 1, 7, C1, Event.Route.CREDIT, "key", 200, "");
+        Event forwarded = new Event.Forwarded(0, 1, 7);
+
+        assertThat(broken(request, forwarded, new Event.Count(9_000, "key", 1))).isEmpty();
+        assertThat(broken(request, forwarded, new Event.Count(9_000, "key", 0))).containsExactly(Promise.QUOTAS);
+    }
+
+    @Test
     void aChangeWithoutAResponseMayTakeEffectOrNot() {
         Event added = change(0, C1, Operation.ADD, 201);
         Event unknown = change(1, C1, Operation.DELETE, 0);

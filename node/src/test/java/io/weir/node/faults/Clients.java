@@ -30,6 +30,9 @@ final class Clients {
     /** The detail of a request that has not reached its node. */
     static final String REFUSED = "(no connection)";
 
+    /** Consumers whose names start with this are stored, and the others are configured. */
+    static final String STORED = "stored-";
+
     /** Longer than any wait that the docs name. */
     static final int TIMEOUT_MILLIS = 25_000;
 
@@ -62,16 +65,12 @@ final class Clients {
 
     Change change(Host host, Operation operation, String key) {
         String hash = Hashes.sha256(secret(key));
+        String path = (key.startsWith(STORED) ? "/v1/consumers/" : "/v1/config/consumers/") + key;
         long at = history.now();
         Answer response =
                 switch (operation) {
-                    case ADD ->
-                        admin(
-                                host,
-                                "PUT",
-                                "/v1/config/consumers/" + key,
-                                "{\"api-keys\": [{\"sha256\": \"" + hash + "\"}]}");
-                    case DELETE -> admin(host, "DELETE", "/v1/config/consumers/" + key, "");
+                    case ADD -> admin(host, "PUT", path, "{\"api-keys\": [{\"sha256\": \"" + hash + "\"}]}");
+                    case DELETE -> admin(host, "DELETE", path, "");
                     case REVOKE ->
                         admin(host, "POST", "/v1/revocations", "{\"kind\": \"api-key\", \"value\": \"" + hash + "\"}");
                 };
@@ -88,7 +87,19 @@ final class Clients {
                 response.status() / 100 == 2
                         ? revisionHash.substring(0, Math.min(12, revisionHash.length()))
                         : problem(response),
-                texts(body.path("missing"))));
+                response.header("weir-missing")
+                        .map(names -> List.of(names.split(", ")))
+                        .orElseGet(() -> texts(body.path("missing")))));
+    }
+
+    void count(Host host, String key) {
+        long at = history.now();
+        JsonNode used = body(admin(host, "GET", "/v1/limits?policy=credit&key=" + secret(key), ""))
+                .at("/quota/used");
+        // A cluster that does not reply breaks other promises.
+        if (used.isNumber()) {
+            history.add(new Event.Count(at, key, used.asLong()));
+        }
     }
 
     /** Not recorded. */

@@ -45,7 +45,7 @@ sealed interface Event {
     /**
      * A change of the consumer that has one API key. Each is added once, and then at most deleted or revoked once.
      *
-     * @param revision 0 for a revocation, and if the change was not acknowledged
+     * @param revision 0 for a revocation or a stored consumer, and if the change was not acknowledged
      * @param detail the hash of the revision, or the problem
      * @param missing the nodes that the response names as not having the change
      */
@@ -87,6 +87,8 @@ sealed interface Event {
         /** An exceeded rate limit with fallback shares. */
         SHARE,
         QUOTA,
+        /** A quota with many keys, each so far from its end that nodes admit on credit. */
+        CREDIT,
         /** A concurrency limit. */
         SLOTS,
         /** Far below its rate limit. Each host has its own route, so that usage can be told apart. */
@@ -159,6 +161,14 @@ sealed interface Event {
         @Override
         public String toString() {
             return "usage on %s: %s %s, missing %s".formatted(host, result(status, ""), counts, missing);
+        }
+    }
+
+    /** What a key of {@link Route#CREDIT} has used of its quota, as the cluster reports it in the end. */
+    record Count(long at, String key, long used) implements Event {
+        @Override
+        public String toString() {
+            return "the quota of " + key + " has " + used + " requests";
         }
     }
 

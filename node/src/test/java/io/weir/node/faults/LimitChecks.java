@@ -46,6 +46,7 @@ final class LimitChecks {
         groups(Route.DENY, admitted -> "").forEach(group -> rate(group).ifPresent(found::add));
         groups(Route.SHARE, this::side).forEach(group -> rate(group).ifPresent(found::add));
         groups(Route.QUOTA, admitted -> "").forEach(group -> quota(group).ifPresent(found::add));
+        history.all(Event.Count.class).forEach(count -> uncounted(count).ifPresent(found::add));
         groups(Route.SLOTS, this::side).forEach(group -> slots(group).ifPresent(found::add));
         return found;
     }
@@ -112,6 +113,20 @@ final class LimitChecks {
                         .formatted(group.size(), excess.request().key(), QUOTA),
                 group.get(QUOTA - 1).request(),
                 excess.request()));
+    }
+
+    /** A request that is neither counted nor covered by lost credit would be admitted again. */
+    private Optional<Violation> uncounted(Event.Count count) {
+        long admitted = history.requests(Route.CREDIT).stream()
+                .filter(request -> request.key().equals(count.key()) && forwarded.containsKey(request.id()))
+                .count();
+        return admitted <= count.used()
+                ? Optional.empty()
+                : Optional.of(Violation.at(
+                        count.at(),
+                        Promise.QUOTAS,
+                        admitted + " requests of " + count.key() + " were admitted, and fewer are counted",
+                        count));
     }
 
     private static Optional<Violation> slots(List<Admitted> group) {

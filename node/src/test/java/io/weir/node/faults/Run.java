@@ -168,6 +168,10 @@ final class Run implements AutoCloseable {
         }
         onAll(host -> clients.request(host, Route.CALM, "calm-0"));
         onAll(clients::usage);
+        history.requests(Route.CREDIT).stream()
+                .map(Request::key)
+                .distinct()
+                .forEach(key -> clients.count(Host.C1, key));
         closed.set(true);
         observers.forEach(CompletableFuture::join);
     }

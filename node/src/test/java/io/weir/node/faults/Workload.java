@@ -25,6 +25,7 @@ final class Workload {
     private static final int TICKS_OF_A_QUOTA = 50;
 
     private static final int TICKS_OF_A_NEW_SESSION = 10;
+    private static final int CREDIT_KEYS = 100;
     private static final int CALM_KEYS = 20;
 
     private final Clients clients;
@@ -71,6 +72,7 @@ final class Workload {
             request(Route.SLOTS, "all");
         }
         request(Route.CALM, "calm-" + (random.nextBoolean() ? 0 : random.nextInt(CALM_KEYS)));
+        request(Route.CREDIT, "credit-" + random.nextInt(CREDIT_KEYS));
         request(Route.QUOTA, "quota-" + recent(tick / TICKS_OF_A_QUOTA + 1, 1));
         if (tick % 2 == 0) {
             request(Route.SESSION, "session-" + recent(tick / TICKS_OF_A_NEW_SESSION + 1, 5));
@@ -84,7 +86,7 @@ final class Workload {
             request(Route.KEY, keys.get(recent(keys.size(), 30)));
         }
         if (tick % TICKS_OF_A_CHANGE == 0) {
-            change("key-" + tick);
+            change((tick / TICKS_OF_A_CHANGE % 2 == 0 ? "key-" : Clients.STORED) + tick);
         }
     }
 

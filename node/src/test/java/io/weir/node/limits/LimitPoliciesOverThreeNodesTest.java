@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.Limiter;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.InProcessCluster;
@@ -40,8 +41,8 @@ final class LimitPoliciesOverThreeNodesTest {
         final List<TestGateway> gateways = new ArrayList<>();
         final TestBackend backend = TestBackend.answering(request ->
                 "HTTP/1.1 200 OK\r\nX-Cost: " + request.target().substring(1) + "\r\nContent-Length: 0\r\n\r\n");
-        final InProcessCluster cluster =
-                InProcessCluster.of(3, directory, system -> limits.add(ClusterLimits.start(system, now::get)));
+        final InProcessCluster cluster = InProcessCluster.of(
+                3, directory, system -> limits.add(ClusterLimits.start(system, now::get, () -> FormerQuotas.NONE)));
         int turn;
 
         Nodes() {
@@ -224,13 +225,12 @@ final class LimitPoliciesOverThreeNodesTest {
     }
 
     @Test
-    void aHotKeyIsAdmittedLocallyAndAStoppingNodeReturnsItsReserve() {
+    void aHotKeyIsAdmittedLocallyAndAStoppingNodeReportsWhatItHasAdmitted() {
         try (Nodes nodes = new Nodes()) {
             Policy.RateLimit policy = nodes.use("hot", "key: header:X-A, quota: { requests: 1000000, per: day }");
             Limiter hot = nodes.limits.get(2).quota(policy);
             AtomicLong admitted = new AtomicLong(1);
             Await.until(() -> "a local admission", () -> {
-                // Only on the node that stops: the others would keep their reserves until they are idle.
                 for (int i = 0; i < 30; i++) {
                     nodes.turn = 2;
                     admitted.addAndGet(nodes.admitted(1));

@@ -25,7 +25,7 @@ class ChangeTest {
 
             Change change = Cbor.decode(Cbor.encode(Change.between("s", "id", before, after)), Change.class);
 
-            assertThat(change.fits(before)).isTrue();
+            assertThat(change.fits(before.length())).isTrue();
             assertThat(change.applyTo(before)).isEqualTo(after);
             // Each end may need the other half of a pair.
             assertThat(change.text()).hasSizeLessThanOrEqualTo(middle.length() + 2);

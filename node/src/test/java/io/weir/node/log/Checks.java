@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,11 +11,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Writes and reads as features do, and compares all that nodes see with what was acknowledged. */
 final class Checks {
     static final String SET = "s";
     private static final String UNFOLLOWED = Change.UNFOLLOWED + SET;
+    private static final String TABLE = "rows";
+    private static final String COUNTS = Change.UNFOLLOWED + "counts";
     private static final String COUNTER = "counter";
     private static final String LAST_OF = "last of ";
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -93,11 +97,34 @@ final class Checks {
                         Change.put(SET, id, "x"),
                         Change.put(UNFOLLOWED, id, "x"),
                         Change.put(SET, LAST_OF + run.incarnation, Long.toString(number)),
-                        Change.put(SET, "padding", "p".repeat(padding))));
+                        Change.put(SET, "padding", "p".repeat(padding))),
+                rows(id));
         return run.client.write(command, timeout).thenAccept(result -> {
             expect(result.isPresent(), id + " was applied twice");
             result.ifPresent(position -> acknowledged.add(new Acknowledged(id, position.history())));
         });
+    }
+
+    /** A row for each id, and a count that must reach 1 and no more. */
+    private static List<Rows> rows(String id) {
+        return List.of(
+                Rows.of(TABLE, Rows.Op.EXPECT, List.of(new Row(key(id), Row.NONE))),
+                Rows.of(TABLE, Rows.Op.PUT, List.of(new Row(key(id), key(id)))),
+                Rows.add(COUNTS, List.of(new Row(key(id), Row.counts(1)), new Row(key(COUNTER), Row.counts(1))), 1, 1));
+    }
+
+    private static byte[] key(String id) {
+        return id.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Map<String, Long> counts(Table table) {
+        return table.scan(Row.NONE, 10_000).stream()
+                .collect(Collectors.toMap(
+                        row -> new String(row.key(), StandardCharsets.UTF_8), row -> Row.count(row.value())));
+    }
+
+    private static Set<String> ids(Machine.Run run) {
+        return run.copy.keySet().stream().filter(id -> id.startsWith("#")).collect(Collectors.toSet());
     }
 
     /** One of the operations, at random. */
@@ -121,7 +148,8 @@ final class Checks {
                 List.of(
                         Change.between(SET, COUNTER, before, after),
                         Change.put(SET, id, "x"),
-                        Change.put(UNFOLLOWED, id, "x")));
+                        Change.put(UNFOLLOWED, id, "x")),
+                rows(id));
         run.client.write(command, TIMEOUT).thenAccept(result -> counted(id, after, result));
     }
 
@@ -151,6 +179,16 @@ final class Checks {
     }
 
     void hasAll(Machine.Run run) {
+        run.tables().ifPresent(tables -> {
+            Map<String, Long> counts = new HashMap<>(counts(tables.table(COUNTS)));
+            long sum = Objects.requireNonNullElse(counts.remove(COUNTER), 0L);
+            expect(
+                    sum == counts.size() && counts.values().stream().allMatch(count -> count == 1),
+                    run.name() + " has counted a command twice, or not at all");
+            expect(
+                    counts.keySet().equals(counts(tables.table(TABLE)).keySet()),
+                    run.name() + " has tables that differ");
+        });
         has(run.copy, acknowledged.size(), run.position.history(), run.name());
         requireNoFailure();
     }
@@ -172,6 +210,11 @@ final class Checks {
                         ? next.index() > before.index()
                         : !before.history().exists() || next.history().replaces(before.history()),
                 "a copy has gone back");
+        // A voter's tables may be ahead of its client.
+        Set<String> rows = counts(run.client.table(TABLE)).keySet();
+        expect(
+                run.isCore() ? rows.containsAll(ids(run)) : rows.equals(ids(run)),
+                run.name() + " has other rows than entries");
         int hash = run.copy.hashCode();
         expect(copies.computeIfAbsent(next, position -> hash) == hash, "two copies differ at one position");
         Map<String, Long> last = lastSeen.computeIfAbsent(run, key -> new HashMap<>());

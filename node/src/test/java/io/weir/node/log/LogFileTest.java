@@ -135,7 +135,7 @@ class LogFileTest {
     }
 
     private static LogFile found(LogDisk disk) throws IOException {
-        return LogFile.found(disk, HISTORY, SELF, List.of(FIRST));
+        return LogFile.found(disk, HISTORY, SELF, LogState.founding(List.of(FIRST)));
     }
 
     private static LogFile open(LogDisk disk) throws IOException {

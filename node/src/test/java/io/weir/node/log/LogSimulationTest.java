@@ -54,7 +54,8 @@ class LogSimulationTest {
     }
 
     static World run(long seed) {
-        World world = new World(seed, List.of(5, 16, 64, 2048).get(Math.floorMod(seed, 4)));
+        World world = new World(seed, List.of(5, 16, 64, 1024).get(Math.floorMod(seed, 4)));
+        world.tableBytes = world.any(List.of(80, 300, 1_500));
         // Some snapshots have several pieces.
         int size = world.random.nextInt(12) == 0 ? 300_000 : 1;
         world.found(
@@ -63,8 +64,8 @@ class LogSimulationTest {
                 Stream.of("a", "b", "c")
                         .map(id -> Change.put(Change.UNFOLLOWED, id, id.repeat(size)))
                         .toList());
-        Map<Machine, byte[]> copies = new HashMap<>();
-        world.cores().forEach(core -> copies.put(core, core.disk.bytes));
+        Map<Machine, Runnable> copies = new HashMap<>();
+        world.cores().forEach(core -> copies.put(core, core.disk.copy()));
         for (int round = 0; round < 2; round++) {
             // The others learn from a reply to a heartbeat how far a disk is.
             world.run(2_100);
@@ -80,7 +81,7 @@ class LogSimulationTest {
         return world;
     }
 
-    private static void happen(World world, Event event, Map<Machine, byte[]> copies) {
+    private static void happen(World world, Event event, Map<Machine, Runnable> copies) {
         List<Machine> cores = world.ours().stream().filter(one -> one.core).toList();
         Machine victim = world.any(cores);
         world.trace(event + " " + victim.name);
@@ -98,7 +99,7 @@ class LogSimulationTest {
             if (world.random.nextBoolean()) {
                 victim.move();
             }
-            victim.restartWith(new byte[0]);
+            victim.restartWith(victim.disk::erase);
         } else if (cores.size() >= 3 && event == Event.OLD_COPY && copies.containsKey(victim)) {
             victim.restartWith(copies.get(victim));
             // Only a node that it reaches can know better.

@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class LogStateTest {
     private static final History HISTORY = new History("cluster", 0);
     private static final String LARGE = "x".repeat(2 * LogState.PART_BYTES);
 
-    private LogState state = LogState.restore(HISTORY, LogState.founding(List.of(Change.put("s", "a", "1"))));
+    private final TableDisk disk = new MemoryDisk(new Random(1)).tables;
+    private LogState state = LogState.restore(HISTORY, disk, LogState.founding(List.of(Change.put("s", "a", "1"))), 1);
     private long index = 1;
 
     @Test
@@ -42,9 +44,13 @@ class LogStateTest {
         List<LogState.Part> second =
                 parts(2, new Command(List.of(Change.put("s", "a", "1")), List.of(Change.put("s", "a", "2"))));
         Optional<Frame.Done> done = apply(second);
-        state = LogState.restore(HISTORY, state.snapshot());
+        state = LogState.restore(HISTORY, disk, state.snapshot(), index);
 
-        assertThat(apply(second)).isEqualTo(done);
+        assertThat(apply(second))
+                .get()
+                .usingRecursiveComparison()
+                .ignoringFields("index")
+                .isEqualTo(done.orElseThrow());
         assertThat(apply(parts(1, put("s", "a", "late")))).isEmpty();
         assertThat(texts()).isEqualTo(Map.of("a", "2"));
     }
@@ -57,7 +63,7 @@ class LogStateTest {
         assertThat(apply(rest)).isEmpty();
 
         apply(parts.subList(0, 1));
-        state = LogState.restore(HISTORY, state.snapshot());
+        state = LogState.restore(HISTORY, disk, state.snapshot(), index);
 
         assertThat(apply(rest)).isPresent();
         assertThat(texts()).isEqualTo(Map.of("a", LARGE));
@@ -71,10 +77,11 @@ class LogStateTest {
         apply(parts(2, put("~counts", "c", "3"), put("s", "b", "2")));
 
         assertThat(state.position()).isEqualTo(second);
-        assertThat(state.since(second)).isEmpty();
-        assertThat(state.since(first)).contains(new Frame.Update(1, second, List.of(Change.put("s", "b", "2"))));
+        assertThat(state.since(second, "")).isEmpty();
+        assertThat(state.since(first, ""))
+                .contains(new Frame.Update(1, second, List.of(Change.put("s", "b", "2")), List.of(), null));
         Frame.Update whole =
-                state.since(new Position(new History("other", 0), 1)).orElseThrow();
+                state.since(new Position(new History("other", 0), 1), "").orElseThrow();
         assertThat(whole.from()).isEqualTo(Frame.Update.WHOLE);
         assertThat(whole.changes()).containsExactlyInAnyOrder(Change.put("s", "a", "1"), Change.put("s", "b", "2"));
     }
@@ -86,11 +93,56 @@ class LogStateTest {
             apply(parts(i, put("s", "id" + i, LARGE)));
         }
 
-        assertThat(state.since(first).orElseThrow().from()).isEqualTo(Frame.Update.WHOLE);
+        assertThat(state.since(first, "").orElseThrow().from()).isEqualTo(Frame.Update.WHOLE);
         assertThat(state.snapshot()).hasSizeGreaterThan(3);
-        LogState restored = LogState.restore(HISTORY, state.snapshot());
+        LogState restored = LogState.restore(HISTORY, disk, state.snapshot(), index);
         assertThat(restored.position()).isEqualTo(state.position());
         assertThat(restored.all()).containsExactlyInAnyOrderElementsOf(state.all());
+    }
+
+    @Test
+    void claimsAreGrantedUpToTheirCeilingAndOnlyOnce() {
+        byte[] key = {1};
+        Row three = new Row(key, Row.counts(3, 7));
+        List<LogState.Part> batch = parts(
+                1,
+                Command.of(Rows.of("~counts", Rows.Op.CLAIM, List.of(three, three))),
+                Command.of(Rows.of("~counts", Rows.Op.CLAIM, List.of(three, new Row(key, Row.counts(1, 7))))));
+        for (int time = 0; time < 2; time++) {
+            Frame.Done done = apply(batch).orElseThrow();
+            assertThat(done.refused()).containsExactly(2);
+            assertThat(done.counts()).containsExactly(7L, 7L, 7L, 7L);
+        }
+    }
+
+    @Test
+    void addsTheSumsOfARowAndKeepsTheHighestOfItsOtherColumns() {
+        byte[] key = {1};
+        apply(parts(
+                1,
+                Command.of(Rows.add(
+                        "~days",
+                        List.of(new Row(key, Row.counts(2, Long.MAX_VALUE, 9)), new Row(key, Row.counts(3, 1, 4))),
+                        2,
+                        3))));
+        assertThat(Row.columns(state.tables().table("~days").get(key), 3)).containsExactly(5, Long.MAX_VALUE, 9);
+        apply(parts(2, Command.of(Rows.of("~days", Rows.Op.DROP, List.of()))));
+        assertThat(state.tables().names()).isEmpty();
+    }
+
+    @Test
+    void rejectsRowsThatNoFileCouldHold() {
+        List<Row> row = List.of(new Row(new byte[] {1}, new byte[] {1}));
+        Frame.Done done = apply(parts(
+                        1,
+                        Command.of(Rows.of("../rows", Rows.Op.PUT, row)),
+                        Command.of(Rows.of(
+                                "rows", Rows.Op.PUT, List.of(new Row(new byte[Row.MAX_KEY_BYTES + 1], new byte[1])))),
+                        Command.of(Rows.add("rows", row, 1, 1)),
+                        Command.of(Rows.of("rows", Rows.Op.EXPECT, row)),
+                        Command.of(Rows.of("rows", Rows.Op.PUT, row))))
+                .orElseThrow();
+        assertThat(done.rejected()).containsExactly(0, 1, 2, 3);
     }
 
     static Command put(String set, String id, String text) {

@@ -180,7 +180,7 @@ class LogStoriesTest {
             if (moves) {
                 victim.move();
             }
-            victim.restartWith(new byte[0]);
+            victim.restartWith(victim.disk::erase);
             world.heal();
             assertThat(id(victim)).isNotEqualTo(id);
         });
@@ -193,7 +193,7 @@ class LogStoriesTest {
             Machine leader = world.leader();
             Machine victim = world.followers().get(0);
             Machine behind = world.followers().get(1);
-            byte[] copy = oldCopy ? victim.disk.bytes : new byte[0];
+            Runnable copy = oldCopy ? victim.disk.copy() : victim.disk::erase;
             world.isolate(List.of(behind));
             assertThat(writes(world, leader)).isTrue();
             world.run(2_100);
@@ -219,12 +219,12 @@ class LogStoriesTest {
                     world.machines.remove(stranger);
                     // Even as a member.
                     Machine member = world.add("member", true, World.REALM);
-                    member.restartWith(own);
+                    member.restartWith(() -> member.disk.bytes = own);
                     await(world, () -> member.status().strangers().size() == 3);
                     world.run(LONG_MILLIS);
                     assertThat(world.cores().get(0).voters()).containsExactly("core0", "core1", "core2");
                     assertThat(member.disk.bytes).startsWith(own);
-                    member.restartWith(new byte[0]);
+                    member.restartWith(member.disk::erase);
                 },
                 0);
     }

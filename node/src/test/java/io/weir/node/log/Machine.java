@@ -101,11 +101,11 @@ final class Machine {
         stopped.stopping = true;
     }
 
-    /** Starts with that content of the disk. */
-    void restartWith(byte[] bytes) {
+    /** Starts after that change of the disk. */
+    void restartWith(Runnable change) {
         world.checks.excuse(name);
         crash();
-        disk.bytes = bytes;
+        change.run();
         start();
     }
 
@@ -123,7 +123,7 @@ final class Machine {
         final long incarnation = world.nextNumber();
         final PausableLoop serverLoop = new PausableLoop();
         final PausableLoop clientLoop = new PausableLoop();
-        final LogClient client = new LogClient(this, clientLoop, this, world.random);
+        final LogClient client = new LogClient(this, clientLoop, this, disk.clientTables, world.random);
         /** What the listener has got. */
         final Map<String, String> copy = new HashMap<>();
 
@@ -138,6 +138,16 @@ final class Machine {
         private Map<Long, String> members = Map.of();
 
         private void begin() {
+            PausableLoop worker = new PausableLoop();
+            disk.tables.worker = task -> {
+                if (world.random.nextInt(4) == 0) {
+                    worker.pause(world.random.nextInt(40));
+                }
+                worker.execute(task);
+            };
+            disk.clientTables.worker = disk.tables.worker;
+            disk.tables.memoryBytes = world.tableBytes;
+            disk.clientTables.memoryBytes = world.tableBytes;
             client.subscribe(
                     Checks.SET,
                     texts -> texts.forEach((id, text) -> copy.compute(id, (key, old) -> text.isEmpty() ? null : text)));
@@ -288,6 +298,16 @@ final class Machine {
                     .filter(other -> !core && !other.equals(home))
                     .toList();
             return others.isEmpty() ? Optional.empty() : Optional.of(world.any(others).address);
+        }
+
+        @Override
+        public boolean isCore() {
+            return core;
+        }
+
+        @Override
+        public Optional<Tables> tables() {
+            return server == null ? Optional.empty() : server.tables();
         }
 
         @Override

@@ -4,12 +4,18 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /** A disk that can be full, and can lose its power in the middle of a write. */
 final class MemoryDisk implements LogDisk {
     private final Random random;
+    final MemoryTables tables = new MemoryTables(this);
+
+    /** Those of an edge node. */
+    final MemoryTables clientTables = new MemoryTables(this);
+
     byte[] bytes = {};
     int copies;
     boolean full;
@@ -20,6 +26,26 @@ final class MemoryDisk implements LogDisk {
 
     MemoryDisk(Random random) {
         this.random = random;
+    }
+
+    @Override
+    public TableDisk tables() {
+        return tables;
+    }
+
+    /** What puts this disk back as it is now. */
+    Runnable copy() {
+        byte[] saved = bytes;
+        Runnable savedTables = tables.copy();
+        return () -> {
+            bytes = saved;
+            savedTables.run();
+        };
+    }
+
+    void erase() {
+        bytes = new byte[0];
+        tables.retain(List.of());
     }
 
     @Override
@@ -53,11 +79,17 @@ final class MemoryDisk implements LogDisk {
 
     @Override
     public void replace(Iterator<byte[]> content) throws IOException {
-        requirePower();
-        if (!full && (powerFailure == null || random.nextBoolean())) {
+        writeAtomically(() -> {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             content.forEachRemaining(all::writeBytes);
             bytes = all.toByteArray();
+        });
+    }
+
+    void writeAtomically(Runnable write) throws IOException {
+        requirePower();
+        if (!full && (powerFailure == null || random.nextBoolean())) {
+            write.run();
         }
         finishWrite();
     }

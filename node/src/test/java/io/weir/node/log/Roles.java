@@ -81,7 +81,7 @@ final class Roles {
 
     private void demote(Machine machine) {
         world.trace(machine.name + " becomes an edge node");
-        machine.restartWith(new byte[0]);
+        machine.restartWith(machine.disk::erase);
     }
 
     private List<Seating.Node> nodes(Predicate<Machine> wanted) {

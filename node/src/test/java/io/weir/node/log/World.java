@@ -23,6 +23,10 @@ final class World {
 
     final Random random;
     final int snapshotEvery;
+
+    /** See {@link TableDisk#memoryBytes}. */
+    int tableBytes = 1 << 20;
+
     final boolean traces = Seeds.isReplay();
     final List<Machine> machines = new ArrayList<>();
     final Checks checks = new Checks(this);

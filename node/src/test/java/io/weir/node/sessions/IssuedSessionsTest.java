@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
@@ -54,7 +55,8 @@ final class IssuedSessionsTest {
                         ports.providers(),
                         ports.replays(),
                         ports.caches(),
-                        ports.concurrency()),
+                        ports.concurrency(),
+                        StoredConsumers.NONE),
                 document.toString());
     }
 

@@ -8,6 +8,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.FakeNode;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.testkit.FakePorts;
@@ -70,7 +71,10 @@ class LogResourceTest {
         LocalCalls calls = node.logCalls.join(name);
         FakeNode other = new FakeNode();
         var unused = new LogResource(
-                calls, telemetry.recentRequests(), new NameCheck(other.config, other.usage), Runnable::run);
+                calls,
+                telemetry.recentRequests(),
+                new NameCheck(other.config, other.usage, StoredConsumers.NONE),
+                Runnable::run);
         return calls;
     }
 

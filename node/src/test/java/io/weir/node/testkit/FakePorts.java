@@ -5,6 +5,7 @@ import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.SessionRevoker;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.concurrency.ConcurrencyLimits;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.secrets.Sealer;
@@ -113,7 +114,8 @@ public final class FakePorts {
                 new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS),
                 new LocalReplays(),
                 new CacheStores(),
-                new ConcurrencyLimits(() -> {}));
+                new ConcurrencyLimits(() -> {}),
+                StoredConsumers.NONE);
     }
 
     /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */
@@ -140,7 +142,8 @@ public final class FakePorts {
                         calls, secrets, sealing, workers, revocations instanceof SessionRevoker ends ? ends : NO_ENDS),
                 ports.replays(),
                 ports.caches(),
-                ports.concurrency());
+                ports.concurrency(),
+                StoredConsumers.NONE);
     }
 
     /** The same ports, but for whose word counts about what came before. */
@@ -160,7 +163,8 @@ public final class FakePorts {
                 ports.providers(),
                 replays,
                 ports.caches(),
-                ports.concurrency());
+                ports.concurrency(),
+                StoredConsumers.NONE);
     }
 
     /** The same ports with caches of the test's own. */
@@ -180,7 +184,8 @@ public final class FakePorts {
                 ports.providers(),
                 ports.replays(),
                 caches,
-                ports.concurrency());
+                ports.concurrency(),
+                StoredConsumers.NONE);
     }
 
     private record Same(Limiter.Admission admission) implements Limiter {

@@ -12,7 +12,6 @@ import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
-import io.weir.node.log.FileDisk;
 import io.weir.node.log.Removal;
 import io.weir.node.membership.Founding;
 import io.weir.node.membership.Membership;
@@ -193,10 +192,7 @@ public final class InProcessCluster implements AutoCloseable {
         names.put(address, name);
         CoreLog log = CoreLog.get(system);
         logs.add(log);
-        log.start(
-                        name,
-                        new FileDisk(directory.resolve("log-of-" + name)),
-                        () -> CompletableFuture.completedFuture(List.of()))
+        log.start(name, directory.resolve("log-of-" + name), () -> CompletableFuture.completedFuture(List.of()))
                 .join();
         Founding.start(system);
         beforeJoining.accept(system);

@@ -346,6 +346,11 @@ public final class ProcessCluster implements AutoCloseable {
         return response.body();
     }
 
+    public int status(int node, String path, String token) {
+        return send(authorized(node, path).setHeader("Authorization", "Bearer " + token))
+                .statusCode();
+    }
+
     /** The data of the first server-sent event. */
     public String firstEvent(int node, String path) {
         try (Stream<String> lines =

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -123,6 +125,30 @@ class ClusterUsageTest {
             assertThat(report(target).total().requests()).isEqualTo(4);
         }
         assertThat(report(start("c")).total().requests()).isEqualTo(4);
+    }
+
+    @Test
+    void aMinuteKeepsFewRowsOnlyWhileThereAreTooManyConsumers() throws IOException {
+        UsageTable minute = new UsageTable();
+        List<Integer> kept = new ArrayList<>();
+        for (int consumers : List.of(200_000, 200_000, 20_000, 20_000)) {
+            minute = minute.nextMinute();
+            for (int request = 0; request < 200_000; request++) {
+                minute.add(
+                        new UsageTable.Key("", "r", "", "", "c" + request % consumers, "GET", "2xx", "", "local"),
+                        false,
+                        0,
+                        0,
+                        1,
+                        1,
+                        0);
+            }
+            Set<String> names = new HashSet<>();
+            UsageTable.read(minute.encode(), true, (key, counts) -> names.add(key.consumer()));
+            kept.add(names.size());
+        }
+        assertThat(kept.subList(0, 3)).allMatch(count -> count <= 3 * UsageTable.CROWDED_ROWS);
+        assertThat(kept.get(3)).isEqualTo(20_000);
     }
 
     @Test
@@ -290,7 +316,7 @@ class ClusterUsageTest {
 
     @Test
     void aReaderThatStallsBoundsTheQueueAndIsReported() {
-        UsageCollector collector = new UsageCollector(() -> now);
+        UsageCollector collector = new UsageCollector(() -> now, Optional.empty());
         UsageQueue loop = collector.forLoop(() -> {});
         UsageTable tap = collector.openTap(false);
         ExchangeRecord request = request("r", "", 200, 1);
@@ -304,7 +330,7 @@ class ClusterUsageTest {
 
     @Test
     void aTapHasOnlyTheRequestsWhileItIsOpen() {
-        UsageCollector collector = new UsageCollector(() -> now);
+        UsageCollector collector = new UsageCollector(() -> now, Optional.empty());
         UsageQueue loop = collector.forLoop(() -> {});
         loop.accept(request("r", "", 200, 1));
         UsageTable tap = collector.openTap(false);

@@ -36,6 +36,8 @@ public enum DenialReason {
     /** The token's subject is only the name of a consumer, and the policy has {@code by-name: false}. */
     NAME_OF_A_CONSUMER,
     REVOKED,
+    /** The consumer has {@code disabled: true}. */
+    DISABLED,
     /** A rule requires a group, and the issuer omitted some groups. */
     GROUPS_LEFT_OUT,
     /** A token with more scopes would be admitted. */

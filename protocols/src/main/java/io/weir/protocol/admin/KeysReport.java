@@ -11,7 +11,7 @@ public record KeysReport(String consumer, List<Key> keys, List<String> missing) 
      * @param state "valid", "revoked", "expired", "not-yet-valid", or "removed" for one that only
      *     usage still knows
      * @param lastUsed the last request with it that was not denied, within 31 days
-     * @param requests in the last 24 hours, of which {@code denied} were rejected for any reason
+     * @param requests in the last 24 hours, or for a stored consumer today and yesterday in UTC, of which {@code denied} were rejected for any reason
      */
     public record Key(
             String name,

@@ -1,6 +1,7 @@
 package io.weir.protocol.admin;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * {@code POST /v1/restore}.
@@ -19,6 +20,41 @@ public record RestoreReport(
         String plan,
         List<String> warnings,
         List<String> missing) {
+
+    /**
+     * {@code POST /v1/restore/rows}: what happens to stored consumers and to the counts of quotas.
+     *
+     * @param consumersRegaining get a credential back, or are enabled again
+     * @param regaining the first of their names
+     */
+    public record Rows(
+            long consumersAdded,
+            long consumersChanged,
+            long consumersDeleted,
+            long countsLowered,
+            long requestsLowered,
+            long countsRaised,
+            long consumersRegaining,
+            List<String> regaining) {
+        public static final int MAX_NAMES = 100;
+        public static final Rows NONE = new Rows(0, 0, 0, 0, 0, 0, 0, List.of());
+
+        public Rows plus(Rows other) {
+            return new Rows(
+                    consumersAdded + other.consumersAdded,
+                    consumersChanged + other.consumersChanged,
+                    consumersDeleted + other.consumersDeleted,
+                    countsLowered + other.countsLowered,
+                    requestsLowered + other.requestsLowered,
+                    countsRaised + other.countsRaised,
+                    consumersRegaining + other.consumersRegaining,
+                    regaining.size() == MAX_NAMES
+                            ? regaining
+                            : Stream.concat(regaining.stream(), other.regaining.stream())
+                                    .limit(MAX_NAMES)
+                                    .toList());
+        }
+    }
 
     /** {@code POST /v1/restore/usage}. */
     public record Usage(int added) {}

@@ -3,6 +3,7 @@ package io.weir.node.auth.revocation;
 import io.weir.config.model.EnumNames;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.Kind;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
@@ -30,6 +31,7 @@ public final class ClusterRevocations implements RevocationService {
     private final SharedEntries entries;
 
     private ClusterRevocations(ActorSystem<?> system) {
+        index.consumers = ClusterLog.get(system)::tableVersion;
         entries = SharedEntries.start(system, "revocations", this::changed);
         Periodic.start(system, "expired-revocations", FORGET_EVERY, () -> forgetExpired(system));
     }

@@ -14,12 +14,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** The local index of revocations. Single writer, readable from any thread. */
 final class RevocationIndex implements Revocations {
     private final Map<Kind, Map<String, Revocation>> byValue = new EnumMap<>(Kind.class);
     private final ConcurrentSkipListMap<String, Revocation> byId = new ConcurrentSkipListMap<>();
     private final AtomicLong version = new AtomicLong();
+
+    /** What is cached for a credential depends on the stored consumers too. */
+    volatile LongSupplier consumers = () -> 0;
+
     private final StalenessGuard freshness = new StalenessGuard();
 
     RevocationIndex() {
@@ -41,7 +46,7 @@ final class RevocationIndex implements Revocations {
 
     @Override
     public long version() {
-        return version.get();
+        return version.get() + consumers.getAsLong();
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.JsonBody;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService.Revocation;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.consumers.UniqueValue;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
@@ -33,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
@@ -56,9 +59,15 @@ public final class RevocationResource implements AdminExtension {
     private final RevocationService revocationService;
     private final ConfigService config;
     private final NameCheck names;
+    private final StoredConsumers stored;
 
     public RevocationResource(
-            ActorSystem<?> system, ConfigService config, RevocationService revocationService, NameCheck names) {
+            ActorSystem<?> system,
+            ConfigService config,
+            RevocationService revocationService,
+            NameCheck names,
+            StoredConsumers stored) {
+        this.stored = stored;
         this.system = system;
         this.revocationService = revocationService;
         this.config = config;
@@ -165,7 +174,10 @@ public final class RevocationResource implements AdminExtension {
                 found.computeIfAbsent(target, any -> new ArrayList<>()).add(text.get());
             }
         };
-        for (Consumer consumer : config.live().document().consumers()) {
+        Set<Consumer> owners =
+                targets.stream().flatMap(target -> storedOwner(target).stream()).collect(Collectors.toSet());
+        for (Consumer consumer : Stream.concat(config.live().document().consumers().stream(), owners.stream())
+                .toList()) {
             String name = consumer.name();
             check.accept(new Target(Kind.CONSUMER, name), () -> "consumer " + name);
             consumer.apiKeys()
@@ -177,6 +189,15 @@ public final class RevocationResource implements AdminExtension {
                             () -> "signature key " + key.id() + " of " + name));
         }
         return found;
+    }
+
+    private Optional<Consumer> storedOwner(Target target) {
+        return switch (target.kind) {
+            case CONSUMER -> stored.find(target.value);
+            case API_KEY -> stored.find(new UniqueValue(UniqueValue.Kind.API_KEY, target.value));
+            case SIGNATURE_KEY -> stored.find(new UniqueValue(UniqueValue.Kind.SIGNATURE_KEY, target.value));
+            case TOKEN, SESSION -> Optional.empty();
+        };
     }
 
     CompletionStage<HttpResponse> restore(AdminRequest call) {

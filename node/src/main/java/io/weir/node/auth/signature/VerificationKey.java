@@ -2,6 +2,7 @@ package io.weir.node.auth.signature;
 
 import com.nimbusds.jose.jwk.Curve;
 import io.weir.config.model.Consumer.SignatureKey;
+import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.auth.token.SecretText;
@@ -9,6 +10,7 @@ import io.weir.node.auth.token.SignatureProvider;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PublicKey;
@@ -19,6 +21,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -52,10 +55,23 @@ public final class VerificationKey {
      * @throws IOException if the key is unreadable or unsuitable for its algorithm; the message never contains it
      */
     public static VerificationKey read(SignatureKey key, Secrets secrets) throws IOException {
-        byte[] material = secrets.read(key.material());
+        SecretRef source = key.material();
+        byte[] material = source.kind() == SecretRef.Kind.TEXT
+                ? source.name().getBytes(StandardCharsets.UTF_8)
+                : secrets.read(source);
         return key.algorithm().isShared()
                 ? ofShared(key, material)
                 : ofPublic(key.algorithm(), readPublicKey(material, key.algorithm()));
+    }
+
+    /** Why the PEM text of a public key cannot be used. */
+    public static Optional<String> problem(SignatureKey key) {
+        try {
+            readPublicKey(key.material().name().getBytes(StandardCharsets.UTF_8), key.algorithm());
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Earlier releases kept the line end of text other than one line of ASCII, so clients may sign with either. */

@@ -163,6 +163,7 @@ final class OwnerBucket {
 
     /** Brings the bucket up to date: deducts for silent members, expires leases and refills. */
     void settle(SilenceTimeline timeline, long nowNanos) {
+        skipOldSilences(timeline, nowNanos);
         for (int i = timeline.indexOf(settledNanos); i < timeline.size(); i++) {
             long end = timeline.end(i, nowNanos);
             if (end - settledNanos < 0) {
@@ -170,6 +171,18 @@ final class OwnerBucket {
             }
             deducted = timeline.deducted(i, key);
             refill(timeline, i, end);
+        }
+    }
+
+    /** The first request of a key must not cost a step for each silence that the owner has seen. */
+    private void skipOldSilences(SilenceTimeline timeline, long nowNanos) {
+        double lacking = key.limit().capacity() - Math.min(0, tokens);
+        long fromNanos = nowNanos
+                - (long) Math.min(
+                        (double) SilenceTimeline.LONG_AGO, lacking / key.limit().ratePerSecond() * 2e9);
+        if (loans.isEmpty() && fromNanos - settledNanos > 0 && timeline.isUndisturbedSince(fromNanos)) {
+            tokens = Math.min(0, tokens);
+            settledNanos = fromNanos;
         }
     }
 

@@ -3,6 +3,7 @@ package io.weir.node.auth.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.auth.ReplayDetector;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.HttpCalls;
@@ -93,7 +94,8 @@ class RefreshedSessionsTest {
                             new IdentityProviders(calls, secrets, Secret.of(1), workers, revocations, clock),
                             ports.replays(),
                             ports.caches(),
-                            ports.concurrency());
+                            ports.concurrency(),
+                            StoredConsumers.NONE);
                 },
                 Documents.to(backend)
                         .route("policies: [in]")

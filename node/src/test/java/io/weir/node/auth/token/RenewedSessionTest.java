@@ -12,6 +12,7 @@ import io.weir.node.auth.AuthenticateFilter;
 import io.weir.node.auth.AuthenticationState;
 import io.weir.node.auth.ConsumerIndex;
 import io.weir.node.auth.Revocations;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -86,7 +87,8 @@ final class RenewedSessionTest {
                 providers,
                 plain.replays(),
                 new CacheStores(),
-                plain.concurrency());
+                plain.concurrency(),
+                StoredConsumers.NONE);
         return AuthenticateFilter.of(
                 Policy.Authenticate.of("in", Requirement.anyOf(OIDC)),
                 new ConsumerIndex(List.of(), Revocations.NONE),

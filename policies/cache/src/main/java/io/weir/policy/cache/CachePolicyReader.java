@@ -145,7 +145,8 @@ final class CachePolicyReader {
 
     private static boolean isInKey(CachePolicy cache, Variable variable) {
         return switch (variable.kind()) {
-            case CONSUMER_NAME, CONSUMER_GROUPS, CONSUMER_PLAN -> cache.consumer();
+            case CONSUMER_NAME, CONSUMER_GROUPS, CONSUMER_PLAN, CONSUMER_EXTERNAL_ID, CONSUMER_METADATA ->
+                cache.consumer();
             case JWT, REQUEST_ID, CLIENT_ADDRESS -> false;
             case REQUEST_HEADER, QUERY -> true; // RequestInputs adds them
             case PATH, PATH_REST, MATCH, REQUEST_METHOD, REQUEST_HOST, REQUEST_PATH, API_NAME, API_VERSION -> true;

@@ -74,6 +74,8 @@ public final class Claims {
                 }
             }
             return copy == null ? list : copy;
+        } else if (value instanceof Integer number) {
+            return number.longValue();
         } else if (value instanceof BigDecimal number) {
             return number.doubleValue();
         } else if (value instanceof String || value instanceof BigInteger) {

@@ -267,6 +267,8 @@ public final class CompiledTemplate {
                 case CONSUMER_NAME -> exchange -> consumer(exchange, ConsumerPlan::name);
                 case CONSUMER_GROUPS -> exchange -> consumer(exchange, consumer -> sorted(consumer.groups()));
                 case CONSUMER_PLAN -> exchange -> consumer(exchange, ConsumerPlan::plan);
+                case CONSUMER_EXTERNAL_ID -> exchange -> consumer(exchange, ConsumerPlan::externalId);
+                case CONSUMER_METADATA -> exchange -> consumer(exchange, consumer -> text(consumer.metadata(), name));
                 case JWT -> exchange -> claim(exchange, name);
                 case REQUEST_HEADER -> field(name);
                 case REQUEST_METHOD -> exchange -> exchange.head().methodText();
@@ -368,9 +370,12 @@ public final class CompiledTemplate {
             if (identity == null) {
                 return null;
             }
-            String text = Claims.text(identity.claims(), name);
-            return nonEmpty(TemplateEscapes.bytes(
-                    text.isEmpty() ? String.join(",", Claims.words(identity.claims(), name)) : text));
+            return nonEmpty(TemplateEscapes.bytes(text(identity.claims(), name)));
+        }
+
+        private static String text(Map<String, Object> values, String name) {
+            String text = Claims.text(values, name);
+            return text.isEmpty() ? String.join(",", Claims.words(values, name)) : text;
         }
 
         private static @Nullable String nonEmpty(String value) {

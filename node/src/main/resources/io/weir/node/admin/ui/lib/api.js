@@ -58,6 +58,7 @@ export async function download(name, path, query) {
 export async function signIn(token) {
   if (/[^!-~]/.test(token)) throw new Error('A token has only visible ASCII characters.');
   const user = await (await request('whoami', { token })).json();
+  if (!ROLES.includes(user.role)) throw new Error(`The role ${user.role} cannot use the dashboard.`);
   sessionStorage.setItem(TOKEN, token);
   onSession({ user });
 }

@@ -6,26 +6,39 @@ import * as format from './format.js';
 
 const hex = (bytes) => [...new Uint8Array(bytes)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** The key is made here; the node only gets its hash. */
+const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
+
+function crc32(text) {
+  let sum = ~0;
+  for (const byte of new TextEncoder().encode(text)) {
+    sum ^= byte;
+    for (let bit = 0; bit < 8; bit++) sum = (sum >>> 1) ^ (sum & 1 ? 0xedb88320 : 0);
+  }
+  return (~sum >>> 0).toString(16).padStart(8, '0');
+}
+
+/** The key is made here, in the format of docs/consumers.md; the node only gets its hash. */
 async function newKey() {
   if (!crypto.subtle) throw new Error('Keys can only be made over HTTPS or on localhost. Use weir key new.');
-  const secret = hex(crypto.getRandomValues(new Uint8Array(32)));
+  const start = `weir_${[...crypto.getRandomValues(new Uint32Array(35))].map((number) => LETTERS[number % LETTERS.length]).join('')}`;
+  const secret = start + crc32(start);
   return { secret, sha256: hex(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret))) };
 }
 
 /**
  * `prepare(fields)` gives { json, secret }. A change whose dry run raises doubts has to be submitted again. Without `consumer`,
- * it creates the one that the field `name` names.
+ * it creates the one that the field `name` names, in the configuration unless `stored`.
  */
-function Change({ title, button, consumer, prepare, onClose, children }) {
+function Change({ title, button, consumer, stored = consumer?.stored, prepare, onClose, children }) {
   const [secret, setSecret] = useState();
   const [doubts, setDoubts] = useState([]);
   const submit = async (fields) => {
     const { json, secret: made } = await prepare(fields);
+    const target = (stored ? '' : 'config/') + path`consumers/${consumer?.name ?? fields.name.trim()}`;
     const change = (query) => (consumer
-      ? send('PATCH', path`config/consumers/${consumer.name}`, { query, json, headers: { 'If-Match': consumer.etag } })
-      : send('PUT', path`config/consumers/${fields.name.trim()}`, { query, json, headers: { 'If-None-Match': '*' } }));
-    const { unknownNames = [], restoredAccess = [] } = await change({ 'dry-run': true });
+      ? send('PATCH', target, { query, json, headers: { 'If-Match': consumer.etag } })
+      : send('PUT', target, { query, json, headers: { 'If-None-Match': '*' } }));
+    const { unknownNames = [], restoredAccess = [] } = stored ? {} : await change({ 'dry-run': true });
     const found = [...unknownNames, ...restoredAccess.map((action) => `this will ${action}`)];
     setDoubts(found);
     if (found.some((text) => !doubts.includes(text))) return;
@@ -49,12 +62,12 @@ function Plan(attributes) {
     <datalist id="plans">${[...plans].map((name) => html`<option value=${name} />`)}</datalist>`;
 }
 
-export function NewConsumer({ onClose }) {
+export function NewConsumer({ stored, onClose }) {
   const prepare = async ({ plan, groups }) => {
     const { secret, sha256 } = await newKey();
     return { secret, json: { plan: plan.trim() || undefined, groups: groups.match(/[^\s,]+/g) ?? undefined, 'api-keys': [{ sha256 }] } };
   };
-  return html`<${Change} title="New consumer" button="Create with a key" ...${{ prepare, onClose }}>
+  return html`<${Change} title=${stored ? 'New stored consumer' : 'New consumer'} button="Create with a key" ...${{ stored, prepare, onClose }}>
     <${Input} label="Name" name="name" maxlength="200" required autofocus />
     <${Plan} label="Plan (optional)" />
     <${Input} label="Groups, separated by commas (optional)" name="groups" />
@@ -89,7 +102,7 @@ const LastUse = ({ apiKey }) => html`<p>${apiKey.lastUsed ? html`It was last use
 export const DeleteKey = ({ consumer, apiKey, onClose }) => html`<${Change} title="Delete the key ${apiKey.name}" button="Delete key" ...${{ consumer, onClose }}
   prepare=${() => ({ json: { 'api-keys': keysOf(consumer).filter(({ sha256 }) => sha256.toLowerCase() !== apiKey.sha256) } })}>
   <${LastUse} apiKey=${apiKey} />
-  ${apiKey.state !== 'revoked' && html`<p class="muted">If it has leaked, revoke it first: a restored revision would make it valid again.</p>`}
+  ${apiKey.state !== 'revoked' && !consumer.stored && html`<p class="muted">If it has leaked, revoke it first: a restored revision would make it valid again.</p>`}
 <//>`;
 
 export function RevokeKey({ apiKey, onClose }) {

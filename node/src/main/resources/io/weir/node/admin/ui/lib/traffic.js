@@ -154,6 +154,7 @@ export const trafficColumns = (report) => [
 ].filter(Boolean).map(awaiting(report));
 
 /** Why the figures of a report may be too low for a bill. */
-export const Gaps = ({ report: { crashes = [], total } }) => html`
+export const Gaps = ({ report: { crashes = [], total, merged }, billing }) => html`
+  ${billing && merged > 0 && html`<p class="notice warning">The rarest consumers are merged here. For bills, use <code>weir consumer usage</code>.</p>`}
   ${crashes.slice(0, 3).map(({ node, from, to }) => html`<p class="notice warning">${node} crashed between ${format.time(from)} and ${format.time(to)}. Its last seconds may be missing.</p>`)}
   ${total.unclassified > 0 && html`<p class="notice warning">Weir 0.2.0 counted ${format.plural(total.unclassified, 'request')}, which Forwarded, Denied and Cost leave out.</p>`}`;

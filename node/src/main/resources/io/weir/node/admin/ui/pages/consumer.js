@@ -8,14 +8,14 @@ import * as format from '../lib/format.js';
 import { ErrorsOf } from '../lib/groups.js';
 import { ChangePlan, DeleteKey, NewKey, RevokeKey } from '../lib/keys.js';
 import { LimitTable, usedOf } from '../lib/limits.js';
-import { Unconfigured, useObject } from '../lib/object.js';
+import { Unconfigured, useConsumer } from '../lib/object.js';
 import { month, periodOf, PeriodPicker } from '../lib/period.js';
 import { ProblemsOf } from '../lib/problems.js';
 import { Gaps, Top, Totals, TrafficCharts, useSeries } from '../lib/traffic.js';
 
 const KEY_TONES = { valid: 'good', revoked: 'critical', expired: 'warning' };
 
-function Keys({ name, result, user, writable, open }) {
+function Keys({ name, stored, result, user, writable, open }) {
   const moment = (value) => (value ? html`<${Time} value=${value} />` : html`<span class="muted">Not in 31 days</span>`);
   const actions = (key) => key.sha256 && html`<div class="row actions">
     ${may(user, 'operator') && key.state !== 'revoked' && html`<button class="quiet" onClick=${() => open(RevokeKey, key)}>Revoke…</button>`}
@@ -27,7 +27,7 @@ function Keys({ name, result, user, writable, open }) {
         <small>${[...key.scopes, key.expires && `expires ${format.time(key.expires)}`].filter(Boolean).join(', ')}</small>` },
       { title: 'State', cell: (key) => html`<${Badge} tone=${KEY_TONES[key.state]}>${format.capital(key.state.replaceAll('-', ' '))}<//>` },
       { title: 'Last used', cell: (key) => moment(key.lastUsed) },
-      { title: 'Requests, 24 h', number: true, wide: true, cell: (key) => (key.requests ? format.count(key.requests) : Zero) },
+      { title: stored ? 'Requests, 2 days' : 'Requests, 24 h', number: true, wide: true, cell: (key) => (key.requests ? format.count(key.requests) : Zero) },
       { title: 'Denied', number: true, wide: true, cell: (key) => (key.denied ? html`${format.count(key.denied)}<small>last at ${format.time(key.lastDenied)}</small>` : Zero) },
       (writable || may(user, 'operator')) && { title: 'Actions', number: true, cell: actions },
     ]} />`}<//>
@@ -38,7 +38,7 @@ function Billing({ filters }) {
   const load = async (offset) => ({ offset, ...await get('usage', { ...filters, ...month(Number(offset)) }) });
   const result = useData(() => Promise.all(Object.keys(MONTHS).map(load)), [filters], 15);
   return html`<${Card} title="Billing"><${Loaded} result=${result}>${(reports) => html`
-    ${reports.map((report) => html`<${Loaded} result=${{ data: report }}>${() => html`<${Gaps} report=${report} />`}<//>`)}
+    ${reports.map((report) => html`<${Loaded} result=${{ data: report }}>${() => html`<${Gaps} billing report=${report} />`}<//>`)}
     <${Table} label="Billing" rows=${reports.map((report) => ({ ...report, figures: report.total }))} columns=${[
       { title: 'Period', cell: ({ offset }) => MONTHS[offset] },
       ...BILLING_COLUMNS,
@@ -52,8 +52,8 @@ export function Consumer({ id: name, query, status, user }) {
   const filters = { consumer: name };
   const period = periodOf(query, '1h');
   const series = useSeries(filters, period);
-  const object = useObject('consumers', name, status);
-  const { value, part } = object.data ?? {};
+  const object = useConsumer(name, status);
+  const { value, part, stored } = object.data ?? {};
   const keys = useData(async () => value && get(path`consumers/${name}/keys`), [name, !value], 10, status?.revision);
   const limits = useData(() => get('limits/consumers', filters), [name], 10, status?.revision);
   const [dialog, setDialog] = useState();
@@ -62,14 +62,21 @@ export function Consumer({ id: name, query, status, user }) {
     setDialog(null);
     [object, keys, limits].forEach((result) => result.reload());
   };
-  const writable = value && (may(user, 'admin') || user.part === part);
+  const writable = value && (may(user, 'admin') || (!stored && user.part === part));
   const groups = [value?.groups ?? []].flat();
+  const facts = [
+    value?.plan ? `Plan ${value.plan}` : 'No plan',
+    groups.length && `Groups: ${groups.join(', ')}`,
+    value?.['external-id'] && `External id ${value['external-id']}`,
+    stored && 'Stored',
+  ];
   return html`
-    <${Heading} parent="consumers" title=${name} note=${value && `${value.plan ? `Plan ${value.plan}` : 'No plan'}${groups.length ? ` · Groups: ${groups.join(', ')}` : ''}`}>
+    <${Heading} parent="consumers" title=${name} note=${value && facts.filter(Boolean).join(' · ')}>
       <a class="button" href=${link('requests', filters)}>Recent requests</a><${PeriodPicker} period=${period} />
     <//>
     <${Failure} error=${object.error} />
     ${object.data && !value && html`<${Unconfigured} kind="consumer" />`}
+    ${value?.disabled && html`<p class="notice critical"><b>This consumer is disabled.</b> Its requests get 401.</p>`}
     ${limits.data?.limits.filter((use) => use.limit.quota && usedOf(use) >= 1).map(({ limit }) => html`
       <p class="notice critical"><b>The quota ${limit.policy} is exhausted</b> until ${format.time(limit.quota.resetsAt)}.</p>`)}
     <${ProblemsOf} ...${{ status, filters }} />
@@ -80,7 +87,7 @@ export function Consumer({ id: name, query, status, user }) {
         <${Loaded} result=${limits}>${(report) => html`<${LimitTable} limits=${report.limits} empty="No limit by consumer has counted its requests." />`}<//>
       <//>
     </div>
-    ${value && html`<${Keys} result=${keys} ...${{ name, user, writable, open }} />`}
+    ${value && html`<${Keys} result=${keys} ...${{ name, stored, user, writable, open }} />`}
     <div class="grid"><${ErrorsOf} ...${{ filters, period }} /><${Top} by="route" ...${{ filters, period }} /></div>
     ${series.data && html`<${TrafficCharts} report=${series.data} step=${period.step} ...${{ filters, status }} />`}
     ${dialog && html`<${dialog.View} ...${dialog} onClose=${close} />`}`;

@@ -1,8 +1,8 @@
 import { html, useState } from '../vendor/preact.js';
-import { oneOf, pick } from '../lib/address.js';
+import { linkWith, oneOf, pick, setQuery } from '../lib/address.js';
 import { get, may, useData } from '../lib/api.js';
 import { BILLING_COLUMNS, BILLING_NOTE, CsvButton, MONTHS } from '../lib/billing.js';
-import { Card, Filters, Heading, Loaded, Name, Tabs } from '../lib/components.js';
+import { Badge, Card, Field, Filters, Heading, Loaded, Name, Table, Tabs } from '../lib/components.js';
 import * as format from '../lib/format.js';
 import { NewConsumer } from '../lib/keys.js';
 import { LimitTable, usedOf } from '../lib/limits.js';
@@ -12,9 +12,15 @@ import { figuresBy, Gaps, REQUESTS, trafficColumns } from '../lib/traffic.js';
 import { Consumer } from './consumer.js';
 import { Versions } from './versions.js';
 
-const TABS = { consumers: 'Consumers', billing: 'Billing', limits: 'Limits' };
+const TABS = { consumers: 'Configured', stored: 'Stored', billing: 'Billing', limits: 'Limits' };
 const NEAR = 0.8;
 const NAME = { title: 'Consumer', sort: 'name', value: (row) => row.key.consumer, cell: (row) => html`<${Name} kind="consumer" name=${row.key.consumer} />` };
+
+const FIELDS = [
+  { title: 'Plan', wide: true, cell: (row) => row.plan ?? format.NONE },
+  { title: 'Groups', wide: true, cell: (row) => [row.groups ?? format.NONE].flat().join(', ') },
+  { title: 'Keys', wide: true, number: true, cell: (row) => row['api-keys']?.length ?? 0 },
+];
 
 const useLimits = () => useData(() => get('limits/consumers'), [], 15);
 
@@ -30,21 +36,37 @@ function Configured({ query, status }) {
   const usage = useData(() => get('usage', { by: 'consumer', from: '24h' }), [], 15).data;
   const near = useLimits().data?.limits.filter((use) => usedOf(use) >= NEAR).slice(0, 5);
   const figures = figuresBy(usage);
-  const columns = [
-    NAME,
-    { title: 'Plan', wide: true, cell: (row) => row.plan ?? format.NONE },
-    { title: 'Groups', wide: true, cell: (row) => [row.groups ?? format.NONE].flat().join(', ') },
-    { title: 'Keys', wide: true, number: true, cell: (row) => row['api-keys']?.length ?? 0 },
-    ...trafficColumns(usage),
-  ];
+  const columns = [NAME, ...FIELDS, ...trafficColumns(usage)];
   return html`
     ${near?.length > 0 && html`<${Card} title="At or near a limit"><${LimitTable} named limits=${near} /><//>`}
     <${Card} title="Last 24 hours" aside=${html`<${Search} query=${query} placeholder="Name, plan, group" />`}>
       <${Loaded} result=${result}>${({ objects }) => html`
-        <${List} label="Consumers" ...${{ query, columns }} rowKey=${(row) => row.name} words=${(row) => [row.name, row.plan, row.groups]} empty="There are no consumers."
+        <${List} label="Consumers" ...${{ query, columns }} rowKey=${(row) => row.name} words=${(row) => [row.name, row.plan, row.groups]} empty="The configuration has no consumers."
           rows=${objects.map(({ name, value }) => ({ ...value, name, key: { consumer: name }, figures: figures(name) }))} />`}
       <//>
     <//>`;
+}
+
+/** There may be millions, so the node filters and pages. */
+function Stored({ query, creating }) {
+  const selection = pick(query, ['prefix', 'plan', 'group', 'external-id', 'after']);
+  const result = useData(() => get('consumers', selection), [selection, creating], 30);
+  const filter = (name, label) => html`
+    <${Field} bare type="search" label=${label} placeholder=${label} value=${query[name]} onChange=${(value) => setQuery({ [name]: value, after: null })} />`;
+  return html`<${Card} title="Stored consumers" aside=${html`<div class="row">
+    ${filter('prefix', 'Name starts with')}${filter('plan', 'Plan')}${filter('group', 'Group')}${filter('external-id', 'External id')}
+  </div>`}>
+    <${Loaded} result=${result}>${({ consumers, next }) => html`
+      <${Table} label="Stored consumers" rows=${consumers} empty=${Object.keys(selection).length ? 'Nothing matches the filter.' : 'No consumer is stored. Add some with weir consumer import.'} columns=${[
+        { title: 'Consumer', cell: (row) => html`<${Name} kind="consumer" name=${row.name} /> ${row.disabled && html`<${Badge} tone="critical">Disabled<//>`}` },
+        { title: 'External id', cell: (row) => row['external-id'] ?? format.NONE },
+        ...FIELDS,
+      ]} />
+      ${(next || query.after) && html`<p class="more">
+        ${query.after && html`<a href=${linkWith({ after: null })}>First page</a>`} ${next && html`<a href=${linkWith({ after: next })}>Next page</a>`}
+      </p>`}`}
+    <//>
+  <//>`;
 }
 
 function Billing({ query }) {
@@ -57,7 +79,7 @@ function Billing({ query }) {
     <${Tabs} label="Month" name="month" value=${offset} options=${MONTHS} /><${Search} query=${query} placeholder="Name" /><${CsvButton} query=${selection}>Download CSV<//>
   </div>`}>
     <${Loaded} result=${result}>${(report) => html`
-      <${Gaps} report=${report} />
+      <${Gaps} billing report=${report} />
       <${List} label="Billing" ...${{ query, columns }} rows=${report.rows} rowKey=${NAME.value} words=${(row) => [row.key.consumer]} empty="No requests in this month." />
       <small class="foot">${BILLING_NOTE}</small>`}
     <//>
@@ -67,15 +89,15 @@ function Billing({ query }) {
 function Consumers({ query, status, user }) {
   const [creating, setCreating] = useState(false);
   // Shared links can still name the versions, which are under Routes.
-  const views = { consumers: Configured, billing: Billing, limits: Limits, versions: Versions };
+  const views = { consumers: Configured, stored: Stored, billing: Billing, limits: Limits, versions: Versions };
   const view = oneOf(views, query.view);
   return html`
     <${Heading} title="Consumers" note="Each has a page with its keys, quota, errors and figures for the bill.">
       <${Tabs} label="View" name="view" value=${view} options=${TABS} />
-      ${(may(user, 'admin') || user.part) && html`<button class="primary" onClick=${() => setCreating(true)}>New consumer…</button>`}
+      ${(may(user, 'admin') || (user.part && view !== 'stored')) && html`<button class="primary" onClick=${() => setCreating(true)}>New consumer…</button>`}
     <//>
-    <${views[view]} ...${{ query, status }} />
-    ${creating && html`<${NewConsumer} onClose=${() => setCreating(false)} />`}`;
+    <${views[view]} ...${{ query, status, creating }} />
+    ${creating && html`<${NewConsumer} stored=${view === 'stored'} onClose=${() => setCreating(false)} />`}`;
 }
 
 export default { path: 'consumers', title: 'Consumers', icon: 'M8 8a4 4 0 1 0 8 0a4 4 0 1 0-8 0M4 21c0-7 16-7 16 0', View: Consumers, Detail: Consumer };

@@ -1,4 +1,4 @@
-package io.weir.node.limits.decide;
+package io.weir.node.upgrade.decide;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One node's counts in one partition of the quotas. Only that node writes it; all nodes store it.
+ * One node's counts in one partition of the quotas of release 0.3.0. Only that node writes it; all nodes store it.
  *
  * @param run identifies the process that wrote it. Once that has ended, its claims count as used
  * @param rows by the hash of policy, key and period

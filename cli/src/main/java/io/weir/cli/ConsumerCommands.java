@@ -1,0 +1,161 @@
+package io.weir.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.cli.Command.Option;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Stored consumers, and the daily usage of all consumers. */
+final class ConsumerCommands {
+    private static final Option PREFIX = new Option("--prefix TEXT", "only names that start with it");
+    private static final Option[] FILTERS = {
+        PREFIX,
+        new Option("--plan NAME", "only this plan"),
+        new Option("--group NAME", "only members of this group"),
+        new Option("--external-id ID", "only the consumer with this id"),
+        new Option("-o --output ndjson|csv", "the format; default: ndjson")
+    };
+    private static final List<String> FIGURES =
+            List.of("consumer", "requests", "forwarded", "cached", "denied", "errors", "cost", "bytesIn", "bytesOut");
+
+    /** Of {@code weir get consumers}, which sorts and aligns them in memory. */
+    private static final int MAX_LISTED = 10_000;
+
+    private ConsumerCommands() {}
+
+    static List<Command> all() {
+        return List.of(
+                new Command(
+                        "consumer import",
+                        "FILE",
+                        """
+                        Stores the consumers of a file. It can be repeated. JSON replaces a consumer; CSV changes the fields that have a column.
+                        FILE has a JSON object on each line, or is CSV with the column name and any of external-id, plan, groups,
+                        disabled, api-key (the key itself; only its hash is sent), sha256, metadata.NAME. - is the standard input.
+                        Exit status 1 if a line is rejected; the others are stored.""",
+                        ConsumerUpload::run,
+                        new Option("--merge", "JSON lines change only the fields that they have; null removes one"),
+                        new Option("--encoding NAME", "of a file that is not Unicode; default: windows-1252"),
+                        Command.OUTPUT),
+                new Command(
+                        "consumer export",
+                        "",
+                        "Prints the stored consumers, as weir consumer import reads them.",
+                        ConsumerCommands::export,
+                        FILTERS),
+                new Command(
+                        "consumer move",
+                        "[NAME...]",
+                        "Turns consumers of the configuration into stored ones, by default all. No request fails.\n"
+                                + "Exit status 1 if some must stay.",
+                        ConsumerCommands::move,
+                        Command.YES,
+                        Command.OUTPUT),
+                new Command(
+                        "consumer usage",
+                        "",
+                        "Prints the exact sums of each consumer over whole UTC days, as CSV. For bills of any number of consumers.",
+                        ConsumerCommands::usage,
+                        new Option("--from DATE", "the first day; default: today"),
+                        new Option("--to DATE", "the day after the last; default: tomorrow"),
+                        PREFIX,
+                        new Option("-o --output csv|ndjson", "the format; default: csv")));
+    }
+
+    /** Passes on the items of each page, until the reader returns false. Returns the first page. */
+    private static JsonNode pages(Api api, String target, String field, Predicate<JsonNode> reader) {
+        JsonNode first = api.get(target);
+        for (JsonNode page = first;
+                Json.list(page.path(field)).stream().allMatch(reader)
+                        && !Json.text(page, "next").isEmpty(); ) {
+            page = api.get(Api.query(target, "after", Json.text(page, "next")));
+        }
+        return first;
+    }
+
+    private static JsonNode print(Invocation call, String target, String field, List<String> columns, boolean csv) {
+        StringBuilder head = new StringBuilder(csv ? String.join(",", columns) + "\n" : "");
+        JsonNode first = pages(call.api(), target, field, item -> {
+            call.terminal().printFile(head + (csv ? ConsumerCsv.row(item, columns) : Json.line(item)) + "\n");
+            head.setLength(0);
+            return true;
+        });
+        call.terminal().printFile(head.toString());
+        return first;
+    }
+
+    private static int export(Invocation call) {
+        String target = call.withQuery("/v1/consumers?limit=1000", "prefix", "plan", "group", "external-id");
+        print(call, target, "consumers", ConsumerCsv.FIELDS, call.format().equals("csv"));
+        return 0;
+    }
+
+    private static int usage(Invocation call) {
+        String target = call.withQuery("/v1/usage/consumers?limit=10000", "from", "to", "prefix");
+        JsonNode first = print(call, target, "rows", FIGURES, !call.format().equals("ndjson"));
+        TrafficCommands.noteCrashes(call, first);
+        return call.warn(first);
+    }
+
+    private static int move(Invocation call) {
+        String target = "/v1/config/move-consumers";
+        for (String name : call.operands()) {
+            target = Api.query(target, "name", name);
+        }
+        if (call.operands().isEmpty()) {
+            call.approve("move all consumers out of the configuration");
+        }
+        JsonNode result = call.api().send("POST", target);
+        int status = call.show(
+                result,
+                Json.text(result, "moved") + " moved, " + Json.text(result, "staying") + " stay in the configuration");
+        if (result.path("moved").asLong() > 0) {
+            call.terminal()
+                    .note("Revision " + Json.text(result, "revision")
+                            + " is live. Remove them from your own copy of the configuration too.");
+        }
+        return result.path("staying").asLong() > 0 ? 1 : status;
+    }
+
+    /** Empty unless a stored consumer has this name. */
+    static Optional<Api.Response> find(Invocation call, String name) {
+        return call.api().find(Api.path("consumers", name), Api.JSON);
+    }
+
+    /** The consumers of both kinds in the form of the configuration's objects, or those with this name. */
+    static List<JsonNode> list(Invocation call, String name, Supplier<JsonNode> configured) {
+        Map<String, JsonNode> items = new HashMap<>();
+        Predicate<JsonNode> add = value -> {
+            items.put(Json.text(value, "name"), item(value));
+            return items.size() < MAX_LISTED;
+        };
+        if (!name.isEmpty()) {
+            find(call, name).ifPresent(found -> items.put(name, item(found.json())));
+        } else if (call.api().find("/v1/consumers?limit=1", Api.JSON).isPresent()) {
+            pages(call.api(), "/v1/consumers?limit=1000", "consumers", add);
+        }
+        if (items.size() == MAX_LISTED) {
+            call.terminal()
+                    .note("These are the first " + MAX_LISTED + " stored consumers; weir consumer export has all.");
+        }
+        try {
+            configured.get().forEach(item -> items.putIfAbsent(Json.text(item, "name"), item));
+        } catch (CliException e) {
+            if (e.httpStatus() != 403) { // the role consumers sees only the stored ones
+                throw e;
+            }
+        }
+        return List.copyOf(items.values());
+    }
+
+    private static JsonNode item(JsonNode stored) {
+        return Json.object()
+                .put("name", Json.text(stored, "name"))
+                .put("part", "(stored)")
+                .set("value", stored);
+    }
+}

@@ -1,0 +1,224 @@
+package io.weir.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** {@code consumer import}: sends a file in batches, so that it can show progress and name every rejected line. */
+final class ConsumerUpload implements ConsumerCsv.Sink {
+    private static final int BATCH_LINES = 10_000;
+    private static final int BATCH_CHARACTERS = 4 << 20;
+    private static final int MAX_ATTEMPTS = 6;
+    private static final long PROGRESS_NANOS = 2_000_000_000L;
+    private static final List<String> COUNTS = List.of("created", "updated", "unchanged", "rejected");
+
+    private final Invocation call;
+    private final String file;
+    private final StringBuilder batch = new StringBuilder();
+    private final List<Long> lines = new ArrayList<>();
+    private final Map<Long, String> causes = new TreeMap<>();
+    private final Map<String, Long> counts = new LinkedHashMap<>();
+    private final Set<String> missing = new TreeSet<>();
+    private final Set<String> warnings = new TreeSet<>();
+    private boolean merges;
+    private long shownNanos = System.nanoTime();
+
+    private ConsumerUpload(Invocation call) {
+        this.call = call;
+        file = call.operand(0);
+        COUNTS.forEach(count -> counts.put(count, 0L));
+    }
+
+    static int run(Invocation call) {
+        return new ConsumerUpload(call).run();
+    }
+
+    private int run() {
+        try {
+            read();
+        } catch (IOException e) {
+            throw new CliException("cannot read " + file, e);
+        }
+        send();
+        ObjectNode result = Json.object();
+        counts.forEach(result::put);
+        warnings.forEach(text -> result.withArrayProperty("warnings").add(text));
+        missing.forEach(node -> result.withArrayProperty("missing").add(node));
+        return Math.max(call.show(result, summary()), counts.getOrDefault("rejected", 0L) > 0 ? 1 : 0);
+    }
+
+    private void read() throws IOException {
+        Path path = call.terminal().folder().resolve(file);
+        byte[] piped = Files.isRegularFile(path) && !file.equals("-") ? null : readAll(path);
+        Opener opener = () -> piped == null ? Files.newInputStream(path) : new ByteArrayInputStream(piped);
+        Charset charset = charset(opener);
+        try (BufferedReader text = open(opener, charset)) {
+            boolean json = isJson(text);
+            merges = !json || call.has("merge");
+            if (json) {
+                long number = 0;
+                for (String line = text.readLine(); line != null; line = text.readLine()) {
+                    accept(++number, line, line.indexOf(ConsumerCsv.UNDECODABLE) < 0 ? "" : ConsumerCsv.NOT_TEXT);
+                }
+                return;
+            }
+            // A stray quote spoils all rows after it, so it must be found before any is stored.
+            ConsumerCsv.read(text, (line, row, cause) -> {});
+        }
+        try (BufferedReader text = open(opener, charset)) {
+            ConsumerCsv.read(text, this);
+        }
+    }
+
+    private static BufferedReader open(Opener opener, Charset charset) throws IOException {
+        CharsetDecoder decoder = charset.newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                .replaceWith(String.valueOf(ConsumerCsv.UNDECODABLE));
+        BufferedReader text = new BufferedReader(new InputStreamReader(opener.open(), decoder));
+        text.mark(1);
+        if (text.read() != '\ufeff') {
+            text.reset();
+        }
+        return text;
+    }
+
+    private interface Opener {
+        InputStream open() throws IOException;
+    }
+
+    private byte[] readAll(Path path) throws IOException {
+        return file.equals("-") ? call.terminal().in().readAllBytes() : Files.readAllBytes(path);
+    }
+
+    /** Spreadsheets on Windows save in the code page of their region, which the file does not name. */
+    private Charset charset(Opener opener) throws IOException {
+        if (call.has("encoding")) {
+            try {
+                return Charset.forName(call.option("encoding").orElseThrow());
+            } catch (IllegalArgumentException e) {
+                throw call.usage("--encoding is not known; expected a name such as windows-1252");
+            }
+        }
+        byte[] start;
+        try (InputStream in = opener.open()) {
+            start = Arrays.copyOf(in.readNBytes(2), 2);
+        }
+        if (start[0] == -1 && start[1] == -2 || start[0] == -2 && start[1] == -1) {
+            return StandardCharsets.UTF_16;
+        }
+        if (start[0] == 0 != (start[1] == 0)) {
+            return start[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
+        }
+        if (start[0] == (byte) 0xef && start[1] == (byte) 0xbb || isMostlyUtf8(opener)) {
+            return StandardCharsets.UTF_8;
+        }
+        call.terminal()
+                .note("warning: " + file + " is not UTF-8, and is read as windows-1252; --encoding sets another");
+        return Charset.forName("windows-1252");
+    }
+
+    /** A few damaged lines do not change the encoding of the others. */
+    private static boolean isMostlyUtf8(Opener opener) throws IOException {
+        long balance = 0;
+        char[] chunk = new char[8192];
+        try (Reader text = open(opener, StandardCharsets.UTF_8)) {
+            for (int count = text.read(chunk); count >= 0; count = text.read(chunk)) {
+                for (int i = 0; i < count; i++) {
+                    if (chunk[i] > 0x7f) {
+                        balance += chunk[i] == ConsumerCsv.UNDECODABLE ? -1 : 1;
+                    }
+                }
+            }
+        }
+        return balance >= 0;
+    }
+
+    private boolean isJson(BufferedReader text) throws IOException {
+        char[] start = new char[1024];
+        text.mark(start.length);
+        String first = new String(start, 0, Math.max(0, text.read(start))).stripLeading();
+        text.reset();
+        return first.startsWith("{") || first.isEmpty() || file.endsWith(".ndjson") || file.endsWith(".jsonl");
+    }
+
+    @Override
+    public void accept(long line, String json, String cause) {
+        if (!cause.isEmpty()) {
+            counts.merge("rejected", 1L, Long::sum);
+            causes.put(line, cause);
+        } else if (!json.isBlank()) {
+            batch.append(json).append('\n');
+            lines.add(line);
+        }
+        if (lines.size() + causes.size() >= BATCH_LINES || batch.length() >= BATCH_CHARACTERS) {
+            send();
+        }
+    }
+
+    private void send() {
+        JsonNode result = lines.isEmpty() ? Json.object() : post();
+        COUNTS.forEach(count -> counts.merge(count, result.path(count).asLong(), Long::sum));
+        result.path("missing").forEach(node -> missing.add(node.asText()));
+        result.path("warnings").forEach(text -> warnings.add(text.asText()));
+        result.path("errors")
+                .forEach(error -> causes.put(lines.get(error.path("line").asInt() - 1), Json.text(error, "cause")));
+        causes.forEach((line, cause) -> call.terminal().note(file + ":" + line + ": " + cause));
+        if (System.nanoTime() - shownNanos >= PROGRESS_NANOS && !lines.isEmpty()) {
+            shownNanos = System.nanoTime();
+            call.terminal().note("line " + lines.get(lines.size() - 1) + ": " + summary());
+        }
+        batch.setLength(0);
+        lines.clear();
+        causes.clear();
+    }
+
+    /** An import can be repeated, so a change of the leader need not end it. */
+    private JsonNode post() {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call.api()
+                        .send(
+                                "POST",
+                                "/v1/consumers?merge=" + merges,
+                                Map.of("Content-Type", "application/x-ndjson"),
+                                batch.toString())
+                        .json();
+            } catch (CliException e) {
+                if (e.httpStatus() != 503 || attempt == MAX_ATTEMPTS) {
+                    call.terminal()
+                            .note("Stopped at line " + lines.get(0) + " with " + summary()
+                                    + ". The import can be repeated.");
+                    throw e;
+                }
+                call.terminal().note(e.getMessage() + " Trying again.");
+                LockSupport.parkNanos(PROGRESS_NANOS);
+            }
+        }
+    }
+
+    private String summary() {
+        return COUNTS.stream().map(count -> counts.get(count) + " " + count).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,174 @@
+package io.weir.config.parse;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.Consumer;
+import io.weir.config.model.SecretRef;
+import io.weir.config.model.SignatureAlgorithm;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ParseResult.InvalidTextException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** One consumer as JSON, with the fields of the configuration. What {@link #write} returns is stored in the log. */
+public final class ConsumerJson {
+    private static final JsonMapper MAPPER = new JsonMapper();
+    private static final TypeReference<Map<String, Object>> METADATA = new TypeReference<>() {};
+
+    private ConsumerJson() {}
+
+    /** @throws InvalidTextException if it is no JSON */
+    public static SyntaxNode syntax(String text) {
+        Mistakes mistakes = new Mistakes("consumer");
+        try {
+            SyntaxNode tree = JsonTree.read(text, mistakes);
+            if (mistakes.isEmpty()) {
+                return tree;
+            }
+        } catch (SyntaxNode.SyntaxException e) {
+            // The parser's message quotes the text, which may be a key.
+            mistakes.add(e.at(), "", "is not valid JSON", "one JSON object");
+        }
+        throw new InvalidTextException(mistakes.sorted());
+    }
+
+    /** @throws InvalidTextException with all that the configuration would reject */
+    public static Consumer check(SyntaxNode tree) {
+        ReadContext reading = ReadContext.of("consumer");
+        Consumer consumer = ConsumerReader.read(
+                MappingReader.of(reading, tree, ConfigPath.ROOT, "{ name: NAME, api-keys: [{ sha256: HEX }] }"));
+        if (!reading.mistakes().isEmpty()) {
+            throw new InvalidTextException(reading.mistakes().sorted());
+        }
+        return consumer;
+    }
+
+    static Map<String, Object> metadata(String json) {
+        try {
+            return MAPPER.readValue(json, METADATA);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Without the fields that have their default. Equal consumers have equal bytes. */
+    public static byte[] write(Consumer consumer) {
+        ObjectNode json = MAPPER.createObjectNode().put("name", consumer.name());
+        consumer.externalId().ifPresent(id -> json.put("external-id", id));
+        if (consumer.disabled()) {
+            json.put("disabled", true);
+        }
+        consumer.plan().ifPresent(plan -> json.put("plan", plan));
+        consumer.groups().forEach(group -> json.withArrayProperty("groups").add(group));
+        for (Consumer.ApiKey key : consumer.apiKeys()) {
+            ObjectNode item = json.withArrayProperty("api-keys").addObject().put("sha256", key.sha256());
+            key.name().ifPresent(name -> item.put("name", name));
+            writeTerms(item, key.notBefore(), key.expires(), key.scopes());
+        }
+        consumer.basic().ifPresent(basic -> json.putObject("basic")
+                .put("username", basic.username())
+                .put("password", basic.password()));
+        consumer.tokens().forEach(token -> json.withArrayProperty("jwt")
+                .addObject()
+                .put("issuer", token.issuer())
+                .put("subject", token.subject()));
+        consumer.certificates()
+                .forEach(name -> json.withArrayProperty("certificates").add(name));
+        for (Consumer.SignatureKey key : consumer.signatureKeys()) {
+            ObjectNode item = json.withArrayProperty("signature-keys")
+                    .addObject()
+                    .put("id", key.id())
+                    .put("algorithm", key.algorithm().word())
+                    .put("public-key", key.material().name());
+            writeTerms(item, key.notBefore(), key.expires(), key.scopes());
+        }
+        if (!consumer.metadata().isEmpty()) {
+            json.putPOJO("metadata", consumer.metadata());
+        }
+        try {
+            return MAPPER.writeValueAsString(json).getBytes(StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void writeTerms(
+            ObjectNode key, Optional<Instant> notBefore, Optional<Instant> expires, List<String> scopes) {
+        notBefore.ifPresent(time -> key.put("not-before", time.toString()));
+        expires.ifPresent(time -> key.put("expires", time.toString()));
+        scopes.forEach(scope -> key.withArrayProperty("scopes").add(scope));
+    }
+
+    /** The inverse of {@link #write}. It checks nothing, because requests wait for it. */
+    public static Consumer read(byte[] written) {
+        JsonNode json;
+        try {
+            json = MAPPER.readTree(written);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        JsonNode metadata = json.get("metadata");
+        return new Consumer(
+                json.path("name").asText(),
+                list(json, "groups", JsonNode::asText),
+                text(json, "plan"),
+                list(json, "api-keys", ConsumerJson::apiKey),
+                Optional.ofNullable(json.get("basic"))
+                        .map(basic -> new Consumer.Basic(
+                                basic.path("username").asText(),
+                                basic.path("password").asText())),
+                list(
+                        json,
+                        "jwt",
+                        token -> new Consumer.TokenSubject(
+                                token.path("issuer").asText(),
+                                token.path("subject").asText())),
+                list(json, "certificates", JsonNode::asText),
+                list(json, "signature-keys", ConsumerJson::signatureKey),
+                text(json, "external-id"),
+                json.path("disabled").asBoolean(),
+                metadata == null ? Map.of() : MAPPER.convertValue(metadata, METADATA));
+    }
+
+    private static Consumer.ApiKey apiKey(JsonNode key) {
+        return new Consumer.ApiKey(
+                key.path("sha256").asText(),
+                text(key, "name"),
+                text(key, "not-before").map(Instant::parse),
+                text(key, "expires").map(Instant::parse),
+                list(key, "scopes", JsonNode::asText));
+    }
+
+    private static Consumer.SignatureKey signatureKey(JsonNode key) {
+        return new Consumer.SignatureKey(
+                key.path("id").asText(),
+                SignatureAlgorithm.of(key.path("algorithm").asText()).orElseThrow(),
+                new SecretRef(SecretRef.Kind.TEXT, key.path("public-key").asText()),
+                text(key, "not-before").map(Instant::parse),
+                text(key, "expires").map(Instant::parse),
+                list(key, "scopes", JsonNode::asText));
+    }
+
+    private static Optional<String> text(JsonNode object, String field) {
+        return Optional.ofNullable(object.path(field).textValue());
+    }
+
+    private static <T> List<T> list(JsonNode object, String field, Function<JsonNode, T> read) {
+        JsonNode items = object.path(field);
+        if (items.size() <= 1) {
+            return items.isEmpty() ? List.of() : List.of(read.apply(items.get(0)));
+        }
+        List<T> all = new ArrayList<>(items.size());
+        items.forEach(item -> all.add(read.apply(item)));
+        return all;
+    }
+}

@@ -1,0 +1,85 @@
+package io.weir.node.backup;
+
+import io.weir.node.admin.AdminException;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.log.Rows;
+import io.weir.node.log.Table;
+import io.weir.node.quotas.QuotaRows;
+import io.weir.node.usage.DailyUsage;
+import io.weir.protocol.admin.RestoreReport;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** Reads and restores the tables of the log, one page at a time. Thread-safe, never blocks. */
+final class TableBackup {
+    private final ClusterLog log;
+    private final Executor blocking;
+
+    TableBackup(ClusterLog log, Executor blocking) {
+        this.log = log;
+        this.blocking = blocking;
+    }
+
+    /** The table of consumers is always among them, so that a restore deletes those that came later.  */
+    CompletionStage<List<String>> names() {
+        return log.tableNames().thenApply(names -> Stream.concat(Stream.of(StoredConsumers.TABLE), names.stream())
+                .distinct()
+                .toList());
+    }
+
+    CompletionStage<TablePage> read(String table, byte[] from) {
+        return log.scan(table, from, TablePage.size(table)).thenApply(rows -> TablePage.of(table, from, rows));
+    }
+
+    /** Writes only differences. Usage keeps the higher counts. */
+    CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
+        if (Table.expiry(page.table()) < Instant.now().getEpochSecond()) {
+            return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
+        }
+        if (DailyUsage.isTable(page.table())) {
+            Rows highest = DailyUsage.highest(page.table(), Row.unpack(page.packed()));
+            return (dryRun ? CompletableFuture.completedFuture(null) : write(Command.of(highest)))
+                    .thenApply(done -> RestoreReport.Rows.NONE);
+        }
+        return replace(page, page.from(), dryRun, RestoreReport.Rows.NONE);
+    }
+
+    private CompletionStage<RestoreReport.Rows> replace(
+            TablePage page, byte[] from, boolean dryRun, RestoreReport.Rows before) {
+        return read(page.table(), from).thenComposeAsync(live -> replace(page, live, dryRun, before), blocking);
+    }
+
+    /** The table may have many more rows in the range than the backup. */
+    private CompletionStage<RestoreReport.Rows> replace(
+            TablePage page, TablePage live, boolean dryRun, RestoreReport.Rows before) {
+        boolean more = live.until().length > 0 && page.isBeforeEnd(live.until());
+        byte[] end = more ? live.until() : page.until();
+        TablePage.Difference difference = page.within(live.from(), end)
+                .compare(Row.unpack(live.within(live.from(), end).packed()));
+        RestoreReport.Rows sum = before.plus(difference.effects());
+        CompletionStage<?> written = dryRun || difference.puts().isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : write(new Command(
+                        List.of(),
+                        QuotaRows.isTable(page.table()) ? List.of(QuotaRows.reset()) : List.of(),
+                        List.of(Rows.of(page.table(), Rows.Op.PUT, difference.puts()))));
+        return written.thenCompose(
+                done -> more ? replace(page, end, dryRun, sum) : CompletableFuture.completedFuture(sum));
+    }
+
+    /** Waits for all nodes, so that none falls behind. */
+    private CompletionStage<?> write(Command command) {
+        return log.writeRows(command, ClusterBackup.WRITE_TIMEOUT)
+                .exceptionally(failure -> {
+                    throw AdminException.notStored(ClusterBackup.REPEAT);
+                })
+                .thenCompose(written -> log.report(written.orElseThrow().position()));
+    }
+}

@@ -1,0 +1,144 @@
+package io.weir.node.consumers;
+
+import io.weir.config.model.Consumer;
+import io.weir.config.parse.ConsumerJson;
+import io.weir.node.log.Row;
+import io.weir.node.log.RowNames;
+import io.weir.node.log.Table;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** This node's copy of the stored consumers. A lookup takes microseconds, no lock, and no other node. Thread-safe. */
+public final class StoredConsumers {
+    public static final String TABLE = "consumers";
+    public static final StoredConsumers NONE = new StoredConsumers(() -> Table.EMPTY, () -> 0);
+
+    private static final char PREFIX = 'c';
+    private static final int SCAN_ROWS = 5_000;
+
+    private final Supplier<Table> table;
+    private final LongSupplier version;
+
+    public StoredConsumers(Supplier<Table> table, LongSupplier version) {
+        this.table = table;
+        this.version = version;
+    }
+
+    /** Whether a row of the table has a consumer. The others lead to one from a {@link UniqueValue}. */
+    public static boolean isConsumer(byte[] key) {
+        return key[0] == PREFIX;
+    }
+
+    static byte[] key(String name) {
+        return (PREFIX + RowNames.bounded(name)).getBytes(StandardCharsets.UTF_8);
+    }
+
+    Table table() {
+        return table.get();
+    }
+
+    /** Rises after each change. Read it before what it is to cover. */
+    public long version() {
+        return version.getAsLong();
+    }
+
+    /** False if no consumer has ever been stored. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean inUse() {
+        return table() != Table.EMPTY;
+    }
+
+    /** Empty if there is no such consumer. */
+    public byte[] json(String name) {
+        return inUse() ? table().get(key(name)) : Row.NONE;
+    }
+
+    public boolean has(String name) {
+        return json(name).length > 0;
+    }
+
+    public Optional<Consumer> find(String name) {
+        return read(json(name));
+    }
+
+    public Optional<Consumer> find(UniqueValue value) {
+        return inUse() ? owner(table(), value) : Optional.empty();
+    }
+
+    /** A restore can leave a row whose consumer no longer has the value. */
+    static Optional<Consumer> owner(Table rows, UniqueValue value) {
+        return read(rows.get(rows.get(value.key())))
+                .filter(owner -> UniqueValue.of(owner).contains(value));
+    }
+
+    /** The consumer that probably has the API key with this hash. */
+    public Optional<Consumer> candidate(byte[] sha256) {
+        Table rows = table();
+        return read(rows.get(rows.get(UniqueValue.key(UniqueValue.Kind.API_KEY, sha256))));
+    }
+
+    static Optional<Consumer> read(byte[] json) {
+        return json.length == 0 ? Optional.empty() : Optional.of(ConsumerJson.read(json));
+    }
+
+    /** The name, if a change of a consumer's row enables it or gives it a credential. */
+    public static Optional<String> gainingAccess(byte[] before, byte[] after) {
+        return read(after)
+                .filter(next -> !credentials(read(before)).containsAll(credentials(Optional.of(next))))
+                .map(Consumer::name);
+    }
+
+    private static Set<Object> credentials(Optional<Consumer> consumer) {
+        return consumer.filter(one -> !one.disabled()).stream()
+                .<Object>flatMap(one -> Stream.of(
+                                one.apiKeys(),
+                                one.basic().stream().toList(),
+                                one.tokens(),
+                                one.certificates(),
+                                one.signatureKeys())
+                        .flatMap(List::stream))
+                .collect(Collectors.toSet());
+    }
+
+    /** What a consumer of the configuration shares with a stored one, for a message. */
+    public Optional<String> conflict(Consumer configured) {
+        if (has(configured.name())) {
+            return Optional.of("\"" + configured.name() + "\" is also a stored consumer");
+        }
+        return UniqueValue.of(configured).stream()
+                .flatMap(value -> find(value).stream()
+                        .map(owner -> value + " of \"" + configured.name() + "\" belongs to the stored consumer \""
+                                + owner.name() + "\""))
+                .findFirst();
+    }
+
+    /** The JSON of the next consumers that are wanted, by name. May take seconds. */
+    List<byte[]> page(String prefix, String after, int limit, Predicate<byte[]> wanted) {
+        byte[] start = (PREFIX + RowNames.start(prefix)).getBytes(StandardCharsets.UTF_8);
+        byte[] next = new Row(key(after), Row.NONE).nextKey();
+        byte[] from = Arrays.compareUnsigned(start, next) > 0 ? start : next;
+        List<byte[]> found = new ArrayList<>();
+        for (int size = limit; ; size = SCAN_ROWS) {
+            List<Row> rows = table().scan(from, size);
+            for (Row row : rows) {
+                if (!row.startsWith(start)
+                        || wanted.test(row.value()) && found.add(row.value()) && found.size() == limit) {
+                    return found;
+                }
+            }
+            if (rows.size() < size) {
+                return found;
+            }
+            from = rows.get(size - 1).nextKey();
+        }
+    }
+}

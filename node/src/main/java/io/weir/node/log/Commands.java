@@ -1,0 +1,124 @@
+package io.weir.node.log;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Runs the commands of one batch on the state, and collects their results. */
+final class Commands {
+    final List<Integer> rejected = new ArrayList<>();
+    final List<Integer> refused = new ArrayList<>();
+    final List<Change> followedChanges = new ArrayList<>();
+    final List<Rows> followedRows = new ArrayList<>();
+    private final Entries entries;
+    private final Tables tables;
+    private final List<Unpacked> claims = new ArrayList<>();
+    private int commands;
+    private int claimed;
+
+    /** @param first the number of its first row among the claims of the batch */
+    private record Unpacked(Rows part, List<Row> rows, int first) {}
+
+    Commands(Entries entries, Tables tables) {
+        this.entries = entries;
+        this.tables = tables;
+    }
+
+    /** @param repeated it has taken effect already, and only its {@link #counts} are needed */
+    void run(Command command, boolean repeated) {
+        List<Unpacked> parts = command.rows().stream().map(this::unpack).toList();
+        int number = commands++;
+        if (repeated) {
+            return;
+        }
+        if (!holds(command) || !parts.stream().allMatch(this::holds)) {
+            rejected.add(number);
+            return;
+        }
+        for (Change change : command.changes()) {
+            if (entries.apply(change) && change.followed()) {
+                followedChanges.add(change);
+            }
+        }
+        parts.forEach(this::apply);
+    }
+
+    private Unpacked unpack(Rows part) {
+        Unpacked unpacked = new Unpacked(part, Row.unpack(part.packed()), claimed);
+        if (part.op() == Rows.Op.CLAIM) {
+            claims.add(unpacked);
+            claimed += unpacked.rows.size();
+        }
+        return unpacked;
+    }
+
+    private boolean holds(Command command) {
+        Map<List<String>, Integer> lengths = new HashMap<>();
+        for (Change change : command.changes()) {
+            List<String> entry = List.of(change.set(), change.id());
+            // It would fail on every voter, and again after each restart.
+            if (!change.fits(lengths.getOrDefault(entry, text(change).length()))) {
+                return false;
+            }
+            lengths.put(entry, change.keepStart() + change.text().length() + change.keepEnd());
+        }
+        return command.conditions().stream().allMatch(wanted -> text(wanted).equals(wanted.text()));
+    }
+
+    private String text(Change change) {
+        return entries.text(change.set(), change.id());
+    }
+
+    private boolean holds(Unpacked unpacked) {
+        Table table = tables.table(unpacked.part.table());
+        return unpacked.part.fits(unpacked.rows)
+                && (unpacked.part.op() != Rows.Op.EXPECT
+                        || unpacked.rows.stream().allMatch(row -> Arrays.equals(table.get(row.key()), row.value())));
+    }
+
+    private void apply(Unpacked unpacked) {
+        Rows part = unpacked.part;
+        if (part.op() == Rows.Op.DROP) {
+            tables.drop(part.table());
+        }
+        if (part.op() == Rows.Op.DROP || part.op() == Rows.Op.EXPECT || unpacked.rows.isEmpty()) {
+            return;
+        }
+        LayeredTable table = tables.writable(part.table());
+        int number = unpacked.first;
+        for (Row row : unpacked.rows) {
+            if (part.op() == Rows.Op.PUT) {
+                table.put(row.key(), row.value());
+            } else if (part.op() == Rows.Op.ADD) {
+                table.put(row.key(), part.added(table.get(row.key()), row.value()));
+            } else if (!claim(table, row)) {
+                refused.add(number);
+            }
+            number++;
+        }
+        if (part.followed()) {
+            followedRows.add(part);
+        }
+    }
+
+    private static boolean claim(LayeredTable table, Row row) {
+        long[] amountAndCeiling = Row.columns(row.value(), 2);
+        long count = Rows.sum(Row.count(table.get(row.key())), amountAndCeiling[0]);
+        if (count <= amountAndCeiling[1]) {
+            table.put(row.key(), Row.counts(count));
+        }
+        return count <= amountAndCeiling[1];
+    }
+
+    /** Of the rows of all claims, as they are now. */
+    List<Long> counts() {
+        List<Long> counts = new ArrayList<>(claimed);
+        for (Unpacked claim : claims) {
+            Table table = tables.table(claim.part.table());
+            claim.rows.forEach(row -> counts.add(Row.count(table.get(row.key()))));
+        }
+        return counts;
+    }
+}

@@ -1,0 +1,93 @@
+package io.weir.node.log;
+
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fetches the base of one table from a voter, block by block. Its caller asks again for as long as it lacks one. Confined to one loop. */
+final class Download {
+    private static final Logger LOG = LoggerFactory.getLogger(Download.class);
+    private static final long SILENCE_MILLIS = 3_000;
+
+    private final TableDisk disk;
+    private final Loop loop;
+    private final Network network;
+    private final boolean forServer;
+    private final Runnable onComplete;
+    private String source = "";
+    private String table = "";
+    private Position position = Position.NONE;
+    private long offset;
+    private long askedMillis;
+    private boolean writing;
+    private boolean failing;
+
+    Download(TableDisk disk, Loop loop, Network network, boolean forServer, Runnable onComplete) {
+        this.disk = disk;
+        this.loop = loop;
+        this.network = network;
+        this.forServer = forServer;
+        this.onComplete = onComplete;
+    }
+
+    boolean isUnderWay() {
+        return writing || !table.isEmpty() && loop.millis() - askedMillis < SILENCE_MILLIS;
+    }
+
+    void start(String from, String name) {
+        if (!isUnderWay()) {
+            offset = from.equals(source) && name.equals(table) ? offset : 0;
+            source = from;
+            table = name;
+            ask();
+        }
+    }
+
+    private void ask() {
+        askedMillis = loop.millis();
+        network.send(source, new Frame.Fetch(network.self(), forServer, table, offset));
+    }
+
+    void receive(String from, TableDisk.Block block) {
+        if (writing || !from.equals(source) || !block.table().equals(table) || block.offset() != offset) {
+            return;
+        }
+        if (offset > 0 && !block.position().equals(position)) {
+            offset = 0;
+            ask();
+            return;
+        }
+        position = block.position();
+        writing = true;
+        disk.worker().execute(() -> {
+            try {
+                disk.receive(block);
+                loop.execute(() -> written(block));
+            } catch (IOException e) {
+                loop.execute(() -> failed(e));
+            }
+        });
+    }
+
+    private void written(TableDisk.Block block) {
+        writing = false;
+        offset = block.end();
+        if (offset < block.size()) {
+            ask();
+        } else {
+            LOG.info("the table {} has been fetched from {}: {} MiB", table, source, block.size() >> 20);
+            failing = false;
+            table = "";
+            onComplete.run();
+        }
+    }
+
+    private void failed(IOException e) {
+        if (!failing) {
+            LOG.error("{} cannot be written: {}. This node is behind the cluster until it can", disk, e.getMessage());
+        }
+        failing = true;
+        writing = false;
+        offset = 0;
+    }
+}

@@ -1,0 +1,375 @@
+package io.weir.node.quotas;
+
+import io.weir.config.model.Policy;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.log.Rows;
+import io.weir.node.log.Tables;
+import io.weir.node.quotas.decide.QuotaAccount;
+import io.weir.node.quotas.decide.QuotaCredit;
+import io.weir.node.quotas.decide.QuotaGrants;
+import io.weir.node.quotas.decide.QuotaKey;
+import io.weir.node.quotas.decide.QuotaLedger;
+import io.weir.node.state.Limiter;
+import io.weir.node.support.LogThrottle;
+import io.weir.node.support.OnDemandTask;
+import io.weir.protocol.admin.LimitView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the steps of the {@link QuotaLedger} on the replicated log. The ledger is confined to one actor, which runs tasks. Nothing is
+ * sent or stored until a quota is used. Thread-safe.
+ */
+public final class ClusterQuotas {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterQuotas.class);
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final long STOP_SECONDS = 3;
+
+    private final ActorSystem<?> system;
+    private final ClusterLog log;
+    private final InstantSource clock;
+    private final FormerQuotas former;
+    private final long run;
+    private final QuotaLedger ledger;
+    private final ActorRef<Runnable> actor;
+    private final OnDemandTask ticks;
+    private final Map<Policy.RateLimit, QuotaLimiter> limiters = new ConcurrentHashMap<>();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+    private final LogThrottle warnings = new LogThrottle();
+    private volatile boolean carriedOver;
+    private boolean stopping;
+
+    public ClusterQuotas(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
+        this.system = system;
+        this.clock = clock;
+        this.former = former;
+        log = ClusterLog.get(system);
+        run = Members.of(system).self().uniqueAddress().longUid();
+        ledger = new QuotaLedger(run);
+        actor = SystemActors.tasks(system, "weir-quotas", Props.empty());
+        ticks = Periodic.onDemand(system, "quota-claims", TICK, () -> {
+            actor.tell(this::tick);
+            return false;
+        });
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-quota-return", this::stop);
+    }
+
+    public Limiter limiter(Policy.RateLimit policy) {
+        return limiters.computeIfAbsent(policy, absent -> {
+            // The credit for the former terms would hold up the last requests under the new ones.
+            actor.tell(() -> ledger.rest(System.nanoTime()));
+            return new QuotaLimiter(policy);
+        });
+    }
+
+    public CompletionStage<LimitView.Quota> view(Policy.RateLimit policy, byte[] bytes) {
+        QuotaKey key = Period.at(policy, clock.instant()).key(bytes, 0, bytes.length);
+        CompletionStage<Long> lost = former.isInCharge()
+                ? CompletableFuture.completedFuture(0L)
+                : grants().thenApply(grants -> grants.lost(key.account(), reachable()));
+        return lost.thenCompose(reserved -> count(key)
+                .thenApply(spent -> new LimitView.Quota(
+                        key.account().limit,
+                        spent + reserved,
+                        Instant.ofEpochMilli(key.account().endMillis).toString(),
+                        spent,
+                        reserved)));
+    }
+
+    private CompletionStage<Long> count(QuotaKey key) {
+        return former.isInCharge()
+                ? former.count(key, false)
+                : counts(List.of(key)).thenApply(counts -> counts.get(0));
+    }
+
+    public CompletionStage<?> reset(Policy.RateLimit policy, byte[] bytes) {
+        QuotaKey key = Period.at(policy, clock.instant()).key(bytes, 0, bytes.length);
+        if (former.isInCharge()) {
+            return former.count(key, true);
+        }
+        Rows removal = Rows.of(key.account().table, Rows.Op.PUT, List.of(new Row(QuotaRows.key(key.id()), Row.NONE)));
+        Command command = new Command(List.of(), List.of(QuotaRows.reset()), List.of(removal));
+        return carryOver()
+                .thenCompose(done -> log.writeRows(command, ClusterLog.TIMEOUT))
+                .thenAcceptAsync(
+                        written -> ledger.forgetCounts(written.orElseThrow().index()), actor::tell);
+    }
+
+    private CompletionStage<?> carryOver() {
+        return carriedOver
+                ? CompletableFuture.completedFuture(null)
+                : former.carryOver().thenRun(() -> carriedOver = true);
+    }
+
+    private CompletionStage<QuotaGrants> grants() {
+        return carryOver()
+                .thenCompose(done -> log.read(QuotaRows.GRANTS, ClusterLog.TIMEOUT))
+                .thenApply(QuotaGrants::decode);
+    }
+
+    private CompletionStage<List<Long>> counts(List<QuotaKey> keys) {
+        Map<QuotaKey, Long> found = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] reads =
+                keys.stream().collect(Collectors.groupingBy(key -> key.account().table)).entrySet().stream()
+                        .map(table -> count(table.getKey(), table.getValue(), found))
+                        .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(reads)
+                .thenApply(done ->
+                        keys.stream().map(key -> found.getOrDefault(key, 0L)).toList());
+    }
+
+    private CompletableFuture<?> count(String table, List<QuotaKey> keys, Map<QuotaKey, Long> found) {
+        return log.get(table, keys.stream().map(key -> QuotaRows.key(key.id())).toList())
+                .thenAccept(reply -> IntStream.range(0, keys.size())
+                        .forEach(i -> found.put(
+                                keys.get(i), Row.count(reply.rows().get(i).value()))))
+                .toCompletableFuture();
+    }
+
+    private Set<Long> reachable() {
+        return Stream.concat(
+                        Stream.of(run), Members.of(system).reachable().stream().map(member -> member.uniqueAddress()
+                                .longUid()))
+                .collect(Collectors.toSet());
+    }
+
+    private QuotaCredit.Counts local() {
+        Optional<Tables> tables = log.votersTables();
+        return tables.isPresent() ? new Applied(tables.get()) : QuotaCredit.Counts.NONE;
+    }
+
+    private record Applied(Tables tables) implements QuotaCredit.Counts {
+        @Override
+        public long index() {
+            return tables.index();
+        }
+
+        @Override
+        public long count(QuotaAccount account, long id) {
+            return Row.count(tables.table(account.table).get(QuotaRows.key(id)));
+        }
+    }
+
+    private CompletionStage<Done> stop() {
+        actor.tell(() -> {
+            stopping = true;
+            ledger.stop();
+            tick();
+        });
+        return stopped.completeOnTimeout(Done.getInstance(), STOP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void tick() {
+        ledger.tick(System.nanoTime());
+        if (ledger.isStuck(System.nanoTime()) && warnings.tryAcquire()) {
+            LOG.warn("quotas could not be stored on a majority of the nodes; until they can, their requests get 503"
+                    + " or follow on-owner-unavailable: allow");
+        }
+        advance();
+    }
+
+    /** Any thread. Requests that arrive together share a step. */
+    private void wake() {
+        if (!woken.get() && !woken.getAndSet(true)) {
+            actor.tell(() -> {
+                woken.set(false);
+                advance();
+            });
+        }
+    }
+
+    private void advance() {
+        Members members = Members.of(system);
+        // Whether the others are reachable is only known to a member.
+        if (members.isServing() || stopping) {
+            ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
+                    .ifPresent(step -> take(step)
+                            .whenComplete((result, failure) -> actor.tell(() -> {
+                                Objects.<Runnable>requireNonNullElse(result, ledger::onFailure)
+                                        .run();
+                                advance();
+                            })));
+        }
+        if (stopping && ledger.isSettled()) {
+            stopped.complete(Done.getInstance());
+        } else if (!ledger.isIdle()) {
+            ticks.wake();
+        }
+    }
+
+    /** Completes with the call that ends the step. */
+    private CompletionStage<Runnable> take(QuotaLedger.Step step) {
+        if (step instanceof QuotaLedger.Write write) {
+            // The log repeats a command without applying it twice, for as long as its caller waits.
+            return log.writeRows(QuotaRows.command(write, run), ClusterLog.PATIENCE)
+                    .thenApply(result -> () -> result.ifPresentOrElse(
+                            done -> ledger.onWritten(done.index(), done.refused(), done.counts()), ledger::onRejected));
+        }
+        if (step instanceof QuotaLedger.Peek peek) {
+            return counts(peek.keys()).thenApply(counts -> () -> ledger.onCounts(counts));
+        }
+        return grants().thenApply(grants -> () -> ledger.onGrants(grants, reachable(), System.nanoTime()));
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Period(QuotaAccount account, byte[] prefix, long sinceMillis) {
+        static Period at(Policy.RateLimit policy, Instant now) {
+            Policy.Quota quota = policy.allowance().quota().orElseThrow();
+            Instant end = quota.periodEnd(now);
+            byte[] prefix = QuotaRows.prefix(policy.name(), quota, end);
+            QuotaAccount account = new QuotaAccount(
+                    QuotaRows.id(prefix, prefix, 0, 0),
+                    quota.requests(),
+                    policy.cost().tokens(),
+                    policy.whenOwnerLost() == Policy.WhenOwnerLost.ADMIT,
+                    end.toEpochMilli(),
+                    QuotaRows.table(end.toEpochMilli()));
+            return new Period(account, prefix, now.toEpochMilli());
+        }
+
+        long id(byte[] key, int start, int end) {
+            return QuotaRows.id(prefix, key, start, end);
+        }
+
+        QuotaKey key(byte[] key, int start, int end) {
+            return new QuotaKey(account, id(key, start, end));
+        }
+    }
+
+    /** One quota on this node. Admission is a hash, a lookup and a compare-and-set. */
+    private final class QuotaLimiter implements Limiter {
+        private final Policy.RateLimit policy;
+        private volatile @Nullable Period current;
+
+        QuotaLimiter(Policy.RateLimit policy) {
+            this.policy = policy;
+        }
+
+        /** Null until the actor has begun the period. */
+        private @Nullable Period current(long nowMillis) {
+            Period period = current;
+            return period != null && nowMillis >= period.sinceMillis && nowMillis < period.account.endMillis
+                    ? period
+                    : null;
+        }
+
+        /** On the actor. */
+        private Period begin() {
+            Instant now = clock.instant();
+            Period period = current(now.toEpochMilli());
+            if (period == null) {
+                Period before = current;
+                period = Period.at(policy, now);
+                if (before != null && before.account.endMillis == period.account.endMillis) {
+                    period = new Period(before.account, period.prefix, period.sinceMillis); // the clock was set back
+                } else if (!former.isInCharge()) {
+                    log.dropExpired(now);
+                }
+                current = period;
+            }
+            return period;
+        }
+
+        @Override
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus status) {
+            long now = clock.millis();
+            Period period = current(now);
+            if (period == null) {
+                return Admission.WAIT;
+            }
+            long result = ledger.credit.take(period.account, period.id(key, start, end), local());
+            if (ledger.credit.isUrgent()) {
+                wake();
+            }
+            return describe(period.account, result, now, status);
+        }
+
+        private static Admission describe(QuotaAccount account, long result, long nowMillis, LimitStatus status) {
+            status.set(Math.max(0, result), TimeUnit.MILLISECONDS.toNanos(account.endMillis - nowMillis));
+            return result >= 0 ? Admission.ADMITTED : result == QuotaCredit.DENIED ? Admission.DENIED : Admission.WAIT;
+        }
+
+        @Override
+        public void await(byte[] bytes, int start, int end, Executor loop, Waiter waiter) {
+            byte[] copy = Arrays.copyOfRange(bytes, start, end);
+            actor.tell(() -> {
+                QuotaKey key = begin().key(copy, 0, copy.length);
+                LongConsumer callback = result -> reply(key.account(), result, loop, waiter);
+                Runnable own = () -> {
+                    ledger.await(key, callback, local(), System.nanoTime());
+                    wake();
+                };
+                if (former.isInCharge()) {
+                    former.await(key, callback, () -> actor.tell(own));
+                } else {
+                    own.run();
+                }
+            });
+        }
+
+        private void reply(QuotaAccount account, long result, Executor loop, Waiter waiter) {
+            LimitStatus status = new LimitStatus();
+            Admission admission = describe(account, result, clock.millis(), status);
+            try {
+                loop.execute(
+                        () -> waiter.decided(admission == Admission.WAIT ? Admission.UNDECIDED : admission, status));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("The event loop of a waiting request has ended", e);
+            }
+        }
+
+        @Override
+        public void charge(byte[] bytes, long tokens) {
+            Period period = current(clock.millis());
+            if (period != null && carriedOver) {
+                charge(period.key(bytes, 0, bytes.length), tokens);
+            } else {
+                actor.tell(() -> {
+                    QuotaKey key = begin().key(bytes, 0, bytes.length);
+                    former.charge(key, tokens, () -> charge(key, tokens));
+                });
+            }
+        }
+
+        private void charge(QuotaKey key, long tokens) {
+            ledger.credit.charge(key.account(), key.id(), tokens);
+            ticks.wake();
+            if (ledger.credit.isUrgent()) {
+                wake();
+            }
+        }
+    }
+}

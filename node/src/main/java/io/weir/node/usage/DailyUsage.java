@@ -1,0 +1,315 @@
+package io.weir.node.usage;
+
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.log.RowNames;
+import io.weir.node.log.Rows;
+import io.weir.node.log.Table;
+import io.weir.node.usage.ClusterUsage.Outcome;
+import io.weir.node.usage.ClusterUsage.Step;
+import io.weir.protocol.admin.ConsumerUsage;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * The exact counts of each consumer and key for each UTC day, in tables of the log. The tables of {@link UsageStore} merge rare
+ * consumers; these do not, and have no other dimension. Thread-safe, never blocks.
+ */
+public final class DailyUsage {
+    /** Two whole months, and time to write the bills. */
+    static final int KEPT_DAYS = 70;
+
+    private static final String KIND = "usage";
+    private static final long DAY_SECONDS = Step.DAY.seconds;
+
+    /** Bounds the memory of a node that cannot write. */
+    private static final int MAX_PENDING = 200_000;
+
+    /** From so many rows on, they are written before the next interval. */
+    private static final int BATCH_ROWS = 20_000;
+
+    private static final int PAGE_ROWS = 2_000;
+
+    // The columns of a row: part of the stored format. The last two are the latest second of the day, from 1.
+    private static final int REQUESTS = 0;
+    private static final int FORWARDED = 1;
+    private static final int COST = 2;
+    private static final int BYTES_OUT = 3;
+    private static final int BYTES_IN = 4;
+    private static final int CACHED = 5;
+    private static final int DENIED = 6;
+    private static final int ERRORS = 7;
+    private static final int LAST_USED = 8;
+    private static final int LAST_DENIED = 9;
+    private static final int SUMS = LAST_USED;
+    private static final int WIDTH = LAST_DENIED + 1;
+
+    private final ClusterLog log;
+    private final InstantSource clock;
+    private Map<Subject, long[]> pending = new HashMap<>();
+    private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
+    private boolean queued;
+    private long lastDay;
+    private long dropped;
+
+    private record Subject(long day, String consumer, String key) {}
+
+    /**
+     * @param lastUsed and {@code lastDenied} are seconds since 1970, or 0
+     * @param requests and {@code denied} are those of today and yesterday
+     */
+    public record KeyUse(long lastUsed, long lastDenied, long requests, long denied) {}
+
+    public DailyUsage(ClusterLog log, InstantSource clock) {
+        this.log = log;
+        this.clock = clock;
+    }
+
+    public static boolean isTable(String name) {
+        return name.startsWith(Change.UNFOLLOWED + KIND + '@');
+    }
+
+    private static String table(long day) {
+        return Table.expiring(KIND, (day + 1 + KEPT_DAYS) * DAY_SECONDS);
+    }
+
+    /** Raises the counts to those of these rows. */
+    public static Rows highest(String table, List<Row> rows) {
+        return Rows.add(table, rows, 0, WIDTH);
+    }
+
+    synchronized void add(UsageTable.Key key, long bytesIn, long bytesOut, long cost, long nowSeconds) {
+        Subject subject = new Subject(nowSeconds / DAY_SECONDS, key.consumer(), key.apiKey());
+        long[] counts = pending.size() < MAX_PENDING
+                ? pending.computeIfAbsent(subject, absent -> new long[WIDTH])
+                : pending.get(subject);
+        if (counts == null) {
+            dropped++;
+            return;
+        }
+        boolean denied =
+                key.outcome().equals(Outcome.DENIED.word) || key.outcome().equals(Outcome.UNROUTED.word);
+        counts[REQUESTS]++;
+        counts[FORWARDED] += key.outcome().equals(Outcome.FORWARDED.word) ? 1 : 0;
+        counts[COST] += cost;
+        counts[BYTES_OUT] += bytesOut;
+        counts[BYTES_IN] += bytesIn;
+        counts[CACHED] += key.outcome().equals(Outcome.CACHED.word) ? 1 : 0;
+        counts[DENIED] += denied ? 1 : 0;
+        counts[ERRORS] += key.status().equals("5xx") ? 1 : 0;
+        counts[denied ? LAST_DENIED : LAST_USED] = nowSeconds % DAY_SECONDS + 1;
+        if (pending.size() >= BATCH_ROWS && written.isDone()) {
+            flush();
+        }
+    }
+
+    synchronized boolean hasPending() {
+        return !pending.isEmpty() || !written.isDone();
+    }
+
+    synchronized long dropped() {
+        return dropped;
+    }
+
+    /** Completes with whether the log has all that was added before this call. Never fails. */
+    synchronized CompletableFuture<Boolean> flush() {
+        if (!queued && !pending.isEmpty()) {
+            queued = true;
+            CompletableFuture<Boolean> before = written;
+            CompletableFuture<Boolean> next = new CompletableFuture<>();
+            written = next;
+            before.thenCompose(done -> write()).whenComplete((done, failure) -> next.complete(failure == null && done));
+        }
+        return written.copy();
+    }
+
+    private synchronized CompletionStage<Boolean> write() {
+        queued = false;
+        if (!log.position().history().exists()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Map<Subject, long[]> batch = pending;
+        pending = new HashMap<>();
+        Map<Long, List<Row>> byDay = new TreeMap<>();
+        batch.forEach((subject, counts) -> byDay.computeIfAbsent(subject.day, day -> new ArrayList<>())
+                .add(new Row(key(subject.consumer, subject.key), Row.counts(counts))));
+        if (!byDay.containsKey(lastDay)) {
+            lastDay = clock.instant().getEpochSecond() / DAY_SECONDS;
+            log.dropExpired(clock.instant());
+        }
+        Rows[] parts = byDay.entrySet().stream()
+                .map(day -> Rows.add(table(day.getKey()), day.getValue(), SUMS, WIDTH))
+                .toArray(Rows[]::new);
+        // An isolated node has not sent it. Otherwise the log repeats it without counting twice, however long that
+        // takes.
+        return log.writeRows(Command.of(parts), Duration.ofDays(1)).handle((done, failure) -> {
+            if (failure != null) {
+                takeBack(batch);
+            }
+            return failure == null;
+        });
+    }
+
+    private synchronized void takeBack(Map<Subject, long[]> batch) {
+        Map<Subject, long[]> later = pending;
+        pending = batch;
+        later.forEach((subject, counts) -> pending.merge(subject, counts, DailyUsage::sum));
+    }
+
+    private static long[] sum(long[] into, long[] more) {
+        for (int i = 0; i < WIDTH; i++) {
+            into[i] = i < SUMS ? into[i] + more[i] : Math.max(into[i], more[i]);
+        }
+        return into;
+    }
+
+    /** The rows of a consumer are neighbours, because names have no zero byte. Longer ones than a row allows end in a hash. */
+    private static byte[] key(String consumer, String key) {
+        return (RowNames.bounded(consumer) + '\0' + RowNames.bounded(key)).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String consumer(Row row) {
+        String key = new String(row.key(), StandardCharsets.UTF_8);
+        return key.substring(0, key.lastIndexOf('\0'));
+    }
+
+    /** The first day that is kept. */
+    private LocalDate keptSince() {
+        return LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).minusDays(KEPT_DAYS);
+    }
+
+    /**
+     * The sums of the days from {@code from} up to {@code to}, for the next consumers by name.
+     *
+     * @param after the last name of the previous page; empty for the first
+     */
+    CompletionStage<ConsumerUsage> page(LocalDate from, LocalDate to, String prefix, String after, int limit) {
+        byte[] first = prefix.getBytes(StandardCharsets.UTF_8);
+        byte[] next = (after + '\1').getBytes(StandardCharsets.UTF_8);
+        Page page = new Page(first, limit);
+        return days(from, to)
+                .thenCompose(days -> {
+                    byte[] start = after.isEmpty() || Arrays.compareUnsigned(first, next) > 0 ? first : next;
+                    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+                    for (long day : days) {
+                        all = all.thenCompose(done -> read(day, start, limit + 1, page::add));
+                    }
+                    return all;
+                })
+                .thenApply(done -> page.report(from, to));
+    }
+
+    private CompletionStage<List<Long>> days(LocalDate from, LocalDate to) {
+        long first = Math.max(from.toEpochDay(), keptSince().toEpochDay());
+        return log.tableNames().thenApply(names -> names.stream()
+                .filter(DailyUsage::isTable)
+                .map(name -> Table.expiry(name) / DAY_SECONDS - 1 - KEPT_DAYS)
+                .filter(day -> day >= first && day < to.toEpochDay())
+                .toList());
+    }
+
+    /** Passes on rows until the reader returns false. */
+    private CompletionStage<Void> read(long day, byte[] from, int expected, Predicate<Row> reader) {
+        int size = Math.min(PAGE_ROWS, expected + 1);
+        return log.scan(table(day), from, size)
+                .thenComposeAsync(rows -> rows.stream().allMatch(reader) && rows.size() == size
+                        ? read(day, rows.get(size - 1).nextKey(), expected, reader)
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /** The first consumers of all days that were read so far, and one more. */
+    private static final class Page {
+        private final NavigableMap<String, long[]> sums = new TreeMap<>(RowNames.ORDER);
+        private final byte[] prefix;
+        private final int limit;
+
+        Page(byte[] prefix, int limit) {
+            this.prefix = prefix;
+            this.limit = limit;
+        }
+
+        boolean add(Row row) {
+            String name = consumer(row);
+            if (!row.startsWith(prefix) || sums.size() > limit && RowNames.ORDER.compare(name, sums.lastKey()) > 0) {
+                return false;
+            }
+            sums.merge(name, Row.columns(row.value(), WIDTH), DailyUsage::sum);
+            if (sums.size() > limit + 1) {
+                sums.pollLastEntry();
+            }
+            return true;
+        }
+
+        ConsumerUsage report(LocalDate from, LocalDate to) {
+            List<ConsumerUsage.Row> rows = sums.entrySet().stream()
+                    .limit(limit)
+                    .map(sum -> row(sum.getKey(), sum.getValue()))
+                    .toList();
+            String next = sums.size() > limit ? rows.get(limit - 1).consumer() : "";
+            return new ConsumerUsage(from.toString(), to.toString(), rows, next, List.of(), List.of());
+        }
+
+        private static ConsumerUsage.Row row(String consumer, long[] sum) {
+            return new ConsumerUsage.Row(
+                    consumer,
+                    sum[REQUESTS],
+                    sum[FORWARDED],
+                    sum[CACHED],
+                    sum[DENIED],
+                    sum[ERRORS],
+                    sum[COST],
+                    sum[BYTES_IN],
+                    sum[BYTES_OUT]);
+        }
+    }
+
+    /** The use of a consumer's API keys since that day, by their names. */
+    CompletionStage<Map<String, KeyUse>> keys(String consumer, LocalDate from) {
+        byte[] prefix = key(consumer, "");
+        Map<String, KeyUse> uses = new ConcurrentHashMap<>();
+        return days(from, LocalDate.MAX)
+                .thenCompose(days -> CompletableFuture.allOf(days.stream()
+                        .map(day -> read(day, prefix, 8, row -> row.startsWith(prefix) && note(uses, day, row, prefix))
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)))
+                .thenApply(done -> uses);
+    }
+
+    private boolean note(Map<String, KeyUse> uses, long day, Row row, byte[] prefix) {
+        long[] counts = Row.columns(row.value(), WIDTH);
+        boolean recent = day >= clock.instant().getEpochSecond() / DAY_SECONDS - 1;
+        uses.merge(
+                new String(row.key(), prefix.length, row.key().length - prefix.length, StandardCharsets.UTF_8),
+                new KeyUse(
+                        time(day, counts, LAST_USED),
+                        time(day, counts, LAST_DENIED),
+                        recent ? counts[REQUESTS] : 0,
+                        recent ? counts[DENIED] : 0),
+                (one, other) -> new KeyUse(
+                        Math.max(one.lastUsed, other.lastUsed),
+                        Math.max(one.lastDenied, other.lastDenied),
+                        one.requests + other.requests,
+                        one.denied + other.denied));
+        return true;
+    }
+
+    private static long time(long day, long[] counts, int column) {
+        return counts[column] == 0 ? 0 : day * DAY_SECONDS + counts[column] - 1;
+    }
+}

@@ -1,0 +1,283 @@
+package io.weir.node.quotas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.quotas.decide.QuotaAccount;
+import io.weir.node.quotas.decide.QuotaCredit;
+import io.weir.node.quotas.decide.QuotaGrants;
+import io.weir.node.quotas.decide.QuotaKey;
+import io.weir.node.quotas.decide.QuotaLedger;
+import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Scheduler;
+import io.weir.policy.api.testkit.Seeds;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The quota protocol on a model of the log, with delays, losses, copies that lag, edge nodes and crashes. */
+final class QuotaSimulationTest {
+    private static final long MS = 1_000_000;
+    private static final int SCHEDULES = Scale.of(40, 1_000);
+
+    private static long quota(long seed) {
+        return List.of(5L, 700L, 3_000L, 6_100L, 20_000L).get(Math.floorMod(seed, 5));
+    }
+
+    @Test
+    void admitsExactlyTheQuotaAndDeniesNobodyBefore() {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            Run run = new Run(seed, quota(seed), 1, 0);
+            run.scheduler.runUntil(60_000 * MS);
+            assertThat(run.admitted).isEqualTo(run.requests);
+            assertThat(run.countAtFirstDenial).isEqualTo(run.requests * run.cost);
+            assertThat(run.undecided).isZero();
+        });
+    }
+
+    @Test
+    void eachCrashCostsAtMostAThousandthAndTheWaitingRequests() {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            Run run = new Run(seed, quota(seed), 1, 0);
+            for (int i = 0; i < 4; i++) {
+                run.scheduler.after(run.random.nextLong(run.requests * MS), run::crash);
+            }
+            run.scheduler.runUntil(60_000 * MS);
+            assertThat(run.admitted).isBetween(run.requests - run.mayBeLost, run.requests);
+        });
+    }
+
+    @Test
+    void neverExceedsTheQuotaWhileWritesFailAndNodesCrashAgainAndAgain() {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            Run run = new Run(seed, quota(seed), 1, 0.05);
+            for (int i = 0; i < 50; i++) {
+                run.scheduler.after(run.random.nextLong(2 * run.requests * MS), run::crash);
+            }
+            run.scheduler.runUntil(60_000 * MS);
+            assertThat(run.admitted).isBetween(1L, run.requests);
+        });
+    }
+
+    @Test
+    void theFirstRequestsOfManyKeysShareWritesAndWaitForNone() {
+        Run run = new Run(1, 100_000, 1_000_000, 0);
+        run.scheduler.runUntil(1_000 * MS);
+        long claimsAtStart = run.claims;
+        run.scheduler.runUntil(21_000 * MS);
+        assertThat(run.admitted).isGreaterThan(20_000);
+        assertThat(run.claims - claimsAtStart)
+                .as("requests that waited for a write")
+                .isLessThan(run.admitted / 100);
+        assertThat(run.writes).isLessThan(200);
+    }
+
+    @Test
+    void nodesWithoutRequestsReturnTheirCreditAndFallSilent() {
+        Run run = new Run(1, 100_000, 100, 0);
+        run.scheduler.runUntil(2_000 * MS);
+        run.quiet = true;
+        run.scheduler.runUntil(40_000 * MS);
+        assertThat(run.members).allMatch(member -> member.ledger.isIdle());
+        assertThat(QuotaGrants.decode(run.grants).byRun()).isEmpty();
+        assertThat(run.counts.values().stream()
+                        .mapToLong(history -> history.lastEntry().getValue())
+                        .sum())
+                .isEqualTo(run.admitted * run.cost);
+    }
+
+    private static final class Run {
+        final Scheduler scheduler = new Scheduler();
+        final SplittableRandom random;
+        final long requests;
+        final int cost;
+        final int keys;
+        final double loss;
+        final List<Member> members = new ArrayList<>();
+        final Set<Long> running = new HashSet<>();
+        final Map<String, String> grants = new HashMap<>();
+
+        /** For each key, its count from each index on. */
+        final Map<Long, NavigableMap<Long, Long>> counts = new HashMap<>();
+
+        long index;
+        long serial;
+        long admitted;
+        long countAtFirstDenial = -1;
+        long undecided;
+        long claims;
+        long writes;
+        long mayBeLost;
+        boolean quiet;
+
+        Run(long seed, long requests, int keys, double loss) {
+            this.random = new SplittableRandom(seed);
+            this.requests = requests;
+            this.keys = keys;
+            this.loss = loss;
+            cost = 1 + Math.floorMod(seed, 3);
+            for (int i = 0; i < 3; i++) {
+                members.add(new Member(i));
+            }
+        }
+
+        void crash() {
+            Member old = members.get(random.nextInt(3));
+            running.remove(old.run);
+            mayBeLost += requests / 1_000 + old.waiting;
+            members.set(old.number, new Member(old.number));
+        }
+
+        long count(long id, long at) {
+            Map.Entry<Long, Long> known =
+                    counts.getOrDefault(id, Collections.emptyNavigableMap()).floorEntry(at);
+            return known == null ? 0 : known.getValue();
+        }
+
+        /** Runs the command as it is encoded. Returns the call with its result. */
+        Runnable apply(QuotaLedger ledger, Command command) {
+            index++;
+            writes++;
+            if (!command.conditions().stream()
+                    .allMatch(wanted -> grants.getOrDefault(wanted.id(), "").equals(wanted.text()))) {
+                return ledger::onRejected;
+            }
+            command.changes()
+                    .forEach(change -> grants.compute(
+                            change.id(), (id, old) -> change.text().isEmpty() ? null : change.text()));
+            List<Long> ids = new ArrayList<>();
+            Set<Integer> refused = new HashSet<>();
+            command.rows().stream()
+                    .flatMap(rows -> Row.unpack(rows.packed()).stream())
+                    .forEach(row -> {
+                        long id = ByteBuffer.wrap(row.key()).getLong();
+                        long[] claim = Row.columns(row.value(), 2);
+                        claims += claim[1] == Long.MAX_VALUE ? 0 : 1;
+                        if (count(id, index) + claim[0] <= claim[1]) {
+                            counts.computeIfAbsent(id, any -> new TreeMap<>()).put(index, count(id, index) + claim[0]);
+                        } else {
+                            refused.add(ids.size());
+                        }
+                        ids.add(id);
+                    });
+            long at = index;
+            return () -> ledger.onWritten(
+                    at, refused, ids.stream().map(id -> count(id, at)).toList());
+        }
+
+        /** The last of them is an edge node. */
+        private final class Member implements QuotaCredit.Counts {
+            final int number;
+            final long run = ++serial;
+            final QuotaLedger ledger = new QuotaLedger(run);
+            final QuotaAccount account =
+                    new QuotaAccount(1, requests * cost + cost - 1, cost, false, Long.MAX_VALUE / 2, "~quota");
+            long applied = -1;
+            long waiting;
+
+            Member(int number) {
+                this.number = number;
+                running.add(run);
+                after(1, this::tick);
+                after(1, this::request);
+                if (number < 2) {
+                    after(1, this::follow);
+                }
+            }
+
+            @Override
+            public long index() {
+                return applied;
+            }
+
+            @Override
+            public long count(QuotaAccount of, long id) {
+                return Run.this.count(id, applied);
+            }
+
+            void after(long nanos, Runnable action) {
+                scheduler.after(nanos, () -> {
+                    if (running.contains(run)) {
+                        action.run();
+                    }
+                });
+            }
+
+            void follow() {
+                applied = index;
+                after(random.nextLong((loss > 0 && random.nextInt(50) == 0 ? 3_000 : 5) * MS), this::follow);
+            }
+
+            void tick() {
+                ledger.tick(scheduler.now());
+                advance();
+                after(50 * MS, this::tick);
+            }
+
+            void request() {
+                long id = random.nextInt(keys);
+                waiting++;
+                long result = ledger.credit.take(account, id, this);
+                if (result == QuotaCredit.WAIT) {
+                    ledger.await(new QuotaKey(account, id), this::decided, this, scheduler.now());
+                } else {
+                    decided(result);
+                }
+                if (result == QuotaCredit.WAIT || ledger.credit.isUrgent()) {
+                    advance();
+                }
+                // One node loses its clients while it has credit.
+                if (!quiet && (number != 0 || keys > 1 || admitted < requests * 9 / 10)) {
+                    after(random.nextLong((countAtFirstDenial < 0 ? 4 : 400) * MS), this::request);
+                }
+            }
+
+            void decided(long result) {
+                waiting--;
+                if (result >= 0) {
+                    admitted++;
+                } else if (result == QuotaCredit.WAIT) {
+                    undecided++;
+                } else if (countAtFirstDenial < 0) {
+                    countAtFirstDenial = Run.this.count(0, index);
+                }
+            }
+
+            void advance() {
+                ledger.next(this, members.size(), scheduler.now(), 0)
+                        .ifPresent(step -> scheduler.after(random.nextLong(4 * MS), () -> {
+                            boolean fails = random.nextDouble() < loss;
+                            Runnable end = fails && random.nextBoolean() ? () -> {} : take(step);
+                            after(random.nextLong((fails ? 500 : 4) * MS), () -> {
+                                (fails ? (Runnable) ledger::onFailure : end).run();
+                                advance();
+                            });
+                        }));
+            }
+
+            Runnable take(QuotaLedger.Step step) {
+                if (step instanceof QuotaLedger.Write write) {
+                    return apply(ledger, QuotaRows.command(write, run));
+                }
+                if (step instanceof QuotaLedger.Peek peek) {
+                    List<Long> found = peek.keys().stream()
+                            .map(key -> Run.this.count(key.id(), index))
+                            .toList();
+                    return () -> ledger.onCounts(found);
+                }
+                QuotaGrants read = QuotaGrants.decode(grants);
+                return () -> ledger.onGrants(read, Set.copyOf(running), scheduler.now());
+            }
+        }
+    }
+}
