@@ -135,7 +135,8 @@ final class BatchReader {
     private BucketKey key() {
         int index = count();
         if (index == limits.size()) {
-            LimitSpec limit = new LimitSpec(text(), real(), number(), WhenOwnerLost.valueOf(text()), real());
+            LimitSpec limit =
+                    LimitWire.shared(new LimitSpec(text(), real(), number(), WhenOwnerLost.valueOf(text()), real()));
             limits.add(new Seeded(limit, BucketKey.seed(limit)));
         }
         Seeded seeded = limits.get(index);

@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import com.github.benmanes.caffeine.cache.Interner;
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.HandoverState;
@@ -12,6 +13,8 @@ import java.util.Locale;
 
 /** Converts between decision types and wire messages. */
 final class LimitWire {
+    private static final Interner<LimitSpec> LIMITS = Interner.newWeakInterner();
+
     private LimitWire() {}
 
     /** The limits of one message, each once; its items refer to them by index. */
@@ -41,13 +44,18 @@ final class LimitWire {
                 limit.fraction());
     }
 
+    /** Buckets keep the limit of the message that made them. */
+    static LimitSpec shared(LimitSpec limit) {
+        return LIMITS.intern(limit);
+    }
+
     static LimitSpec limit(LimitTerms terms) {
-        return new LimitSpec(
+        return shared(new LimitSpec(
                 terms.name(),
                 terms.ratePerSecond(),
                 terms.burst(),
                 WhenOwnerLost.valueOf(terms.whenOwnerLost().toUpperCase(Locale.ROOT)),
-                terms.fraction());
+                terms.fraction()));
     }
 
     static List<LimitSpec> limits(List<LimitTerms> terms) {

@@ -42,12 +42,14 @@ final class OwnerBucket {
     private static final int MAX_EXPIRED = 16;
 
     private final BucketKey key;
-    private final List<GrantedLease> loans = new ArrayList<>(2);
-    private final Map<String, Demand> demands = new HashMap<>(4);
-    private final List<Parked> parked = new ArrayList<>(0);
+
+    // Slow limits keep a bucket for each of very many keys, so an empty collection is a shared one.
+    private List<GrantedLease> loans = List.of();
+    private Map<String, Demand> demands = Map.of();
+    private List<Parked> parked = List.of();
 
     /** Oldest first. Together with the tokens and the live leases, they never exceed the capacity. */
-    private final List<ExpiredLease> expired = new ArrayList<>(0);
+    private List<ExpiredLease> expired = List.of();
 
     /** The send time of each node's last charge. */
     private Map<String, Long> charges = Map.of();
@@ -129,9 +131,25 @@ final class OwnerBucket {
                         true)));
     }
 
+    private static <T> List<T> with(List<T> list, T item) {
+        List<T> longer = list.isEmpty() ? new ArrayList<>(1) : list;
+        longer.add(item);
+        return longer;
+    }
+
+    /** Frees what only a bucket in use needs. */
+    void compact(long nowNanos) {
+        loans = loans.isEmpty() ? List.of() : loans;
+        expired = expired.isEmpty() ? List.of() : expired;
+        if (!demands.isEmpty()
+                && demands.values().stream().allMatch(demand -> nowNanos - demand.atNanos() > DEMAND_NANOS)) {
+            demands = Map.of();
+        }
+    }
+
     /** Takes over a lease of a former owner. */
     void adopt(GrantedLease loan) {
-        loans.add(loan);
+        loans = with(loans, loan);
         leased += loan.tokens();
     }
 
@@ -143,8 +161,8 @@ final class OwnerBucket {
      */
     void reset(Consumer<GrantedLease> recall) {
         loans.forEach(recall);
-        loans.clear();
-        expired.clear();
+        loans = List.of();
+        expired = List.of();
         leased = 0;
         tokens = capacity;
         wasReset = true;
@@ -193,7 +211,7 @@ final class OwnerBucket {
             leased -= ending.tokens();
             // A former owner may have replaced the tokens of its leases.
             if (ending.askSent() != GrantedLease.UNKNOWN) {
-                expired.add(new ExpiredLease(ending.id(), (double) ending.tokens()));
+                expired = with(expired, new ExpiredLease(ending.id(), (double) ending.tokens()));
             }
         }
         fill(timeline, segment, untilNanos);
@@ -246,6 +264,9 @@ final class OwnerBucket {
      * @param reserve tokens that must stay
      */
     Decision take(String node, long wanted, long reserve, long nowNanos) {
+        if (demands.isEmpty()) {
+            demands = new HashMap<>(4);
+        }
         demands.put(node, new Demand(wanted, nowNanos));
         long whole = (long) tokens - reserve;
         if (whole <= 0 && reserve > 0) {
@@ -389,7 +410,7 @@ final class OwnerBucket {
 
     /** Defers a request until leases have been returned. */
     void park(Ask ask, long nowNanos) {
-        parked.add(new Parked(ask, nowNanos));
+        parked = with(parked, new Parked(ask, nowNanos));
     }
 
     /** Drops the node's deferred request when it sends another. */
@@ -408,7 +429,7 @@ final class OwnerBucket {
                 .filter(one -> nowNanos - one.sinceNanos() < 2 * RETURN_NANOS)
                 .map(Parked::ask)
                 .toList();
-        parked.clear();
+        parked = List.of();
         return asks;
     }
 

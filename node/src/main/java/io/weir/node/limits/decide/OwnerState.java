@@ -650,6 +650,7 @@ public final class OwnerState {
             slowTimeline.shorten();
         }
         buckets.entrySet().removeIf(entry -> entry.getValue().isEvictable(timeline(entry.getKey()), nowNanos));
+        buckets.values().forEach(bucket -> bucket.compact(nowNanos));
         copies.sized(buckets.keySet().stream()
                 .filter(key -> key.limit().isSlow())
                 .mapToLong(key -> HandoverState.bytes(key, 0))

@@ -1,6 +1,7 @@
 package io.weir.node.limits.decide;
 
 import io.weir.node.limits.decide.CopyMessage.Copy;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,11 @@ public final class WitnessCopies {
 
     private static final class Replica {
         final long incarnation;
-        final Map<BucketKey, OwnerBucket> buckets = new HashMap<>();
+        Map<BucketKey, OwnerBucket> buckets = new HashMap<>();
+
+        /** A bucket that is also in the map is outdated. */
+        PackedBuckets resting = PackedBuckets.NONE;
+
         final List<String> witnesses;
         /** Null while copying is suspended. */
         final @Nullable SilenceTimeline timeline;
@@ -36,8 +41,27 @@ public final class WitnessCopies {
         void forgetIdle(long nowNanos) {
             SilenceTimeline known = timeline;
             if (known != null) {
+                resting.unpack(bucket -> buckets.putIfAbsent(bucket.key(), bucket));
+                resting = PackedBuckets.NONE;
                 buckets.values().forEach(bucket -> bucket.settle(known, nowNanos));
                 buckets.values().removeIf(bucket -> bucket.isEvictable(known, nowNanos));
+            }
+        }
+
+        void sweep(long nowNanos) {
+            forgetIdle(nowNanos);
+            if (timeline != null && !buckets.isEmpty()) {
+                List<OwnerBucket> idle = new ArrayList<>();
+                Map<BucketKey, OwnerBucket> leased = new HashMap<>();
+                for (OwnerBucket bucket : buckets.values()) {
+                    if (bucket.loans().isEmpty()) {
+                        idle.add(bucket);
+                    } else {
+                        leased.put(bucket.key(), bucket);
+                    }
+                }
+                resting = PackedBuckets.of(idle, nowNanos);
+                buckets = leased;
             }
         }
     }
@@ -104,7 +128,7 @@ public final class WitnessCopies {
         sweeps = (sweeps + 1) % SWEEP_STRIDE;
         replicas.forEach((partition, replica) -> {
             if (partition % SWEEP_STRIDE == sweeps) {
-                replica.forgetIdle(nowNanos);
+                replica.sweep(nowNanos);
             }
         });
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,9 @@ final class WitnessCopiesTest {
 
     private final Map<String, WitnessCopies> witnesses = new HashMap<>();
     private final OwnerState owner = Fixture.owner(KEY, 0, Fixture.node("a"), Fixture.node("b"), Fixture.node("c"));
+
+    /** How far the clocks of the witnesses are ahead. */
+    private long witnessNanos;
 
     @BeforeEach
     void spendTwoTokens() {
@@ -31,8 +35,8 @@ final class WitnessCopiesTest {
             for (CopyMessage.Addressed one : sent) {
                 WitnessCopies witness = witnesses.computeIfAbsent(one.node(), name -> new WitnessCopies());
                 Optional<CopyMessage> reply = one.message() instanceof CopyMessage.Store store
-                        ? witness.store(store, now)
-                        : witness.fetch((CopyMessage.Fetch) one.message(), now);
+                        ? witness.store(store, now + witnessNanos)
+                        : witness.fetch((CopyMessage.Fetch) one.message(), now + witnessNanos);
                 reply.ifPresent(message -> state.onCopyReply(one.node(), message, now));
             }
         }
@@ -81,5 +85,28 @@ final class WitnessCopiesTest {
         exchange(owner, 1);
         assertThat(owner.pendingMessages()).hasSize(200);
         assertThat(tokensOfSuccessor(2, "b", "c")).isZero();
+    }
+
+    @Test
+    void aLaterCopyReplacesABucketThatTheWitnessesHavePacked() {
+        sweep(Fixture.ms(60_000));
+        owner.ask(Fixture.ask(KEY, "b", 1, 1), 1);
+        exchange(owner, 1);
+        sweep(Fixture.ms(120_000));
+
+        assertThat(tokensOfSuccessor(2, "b", "c")).isEqualTo(2);
+    }
+
+    @Test
+    void aPackedBucketKeepsItsTokensAndRefills() {
+        sweep(Fixture.ms(60_000));
+        witnessNanos = Fixture.ms(10_100_000);
+
+        assertThat(tokensOfSuccessor(2, "b", "c")).isEqualTo(4);
+    }
+
+    private void sweep(long nowNanos) {
+        witnessNanos = nowNanos;
+        witnesses.values().forEach(witness -> IntStream.range(0, 32).forEach(turn -> witness.forgetIdle(nowNanos)));
     }
 }
