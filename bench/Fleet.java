@@ -266,8 +266,23 @@ final class Fleet implements AutoCloseable {
             return new ObjectMapper().readTree(get(path, token()).lines().skip(1).collect(Collectors.joining()));
         }
 
-        private String token() throws IOException {
-            return Files.readString(lab.work.resolve(name).resolve("admin-token")).strip();
+        void put(String path, String json) throws IOException {
+            String response = call(path, token(), json.getBytes());
+            if (!response.startsWith("20")) {
+                throw new IOException(path + " is rejected: " + response);
+            }
+        }
+
+        String adminUrl() {
+            return "http://127.0.0.1:" + (port() + ADMIN_PORTS);
+        }
+
+        Path tokenFile() {
+            return lab.work.resolve(name).resolve("admin-token");
+        }
+
+        String token() throws IOException {
+            return Files.readString(tokenFile()).strip();
         }
 
         private String get(String path, String token) {
@@ -277,7 +292,7 @@ final class Fleet implements AutoCloseable {
         /** The status and the body of a response of the admin API, or the error. With content, the method is PUT. */
         private String call(String path, String token, byte[] content) {
             try {
-                HttpURLConnection call = (HttpURLConnection) URI.create("http://127.0.0.1:" + (port() + ADMIN_PORTS) + path)
+                HttpURLConnection call = (HttpURLConnection) URI.create(adminUrl() + path)
                         .toURL()
                         .openConnection();
                 call.setReadTimeout(10_000);
@@ -286,7 +301,7 @@ final class Fleet implements AutoCloseable {
                 }
                 if (content.length > 0) {
                     call.setRequestMethod("PUT");
-                    call.setRequestProperty("Content-Type", "application/yaml");
+                    call.setRequestProperty("Content-Type", content[0] == '{' ? "application/json" : "application/yaml");
                     call.setDoOutput(true);
                     call.getOutputStream().write(content);
                 }
