@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The append-only log of admin API actions and attempts. Thread-safe, never blocks. */
 public interface AuditLog {
@@ -11,11 +11,14 @@ public interface AuditLog {
     CompletionStage<Receipt> append(Event event);
 
     /**
-     * The in-memory entries of all nodes, oldest first.
+     * The in-memory entries of all nodes. They are decoded as the stream is read.
      *
      * @param after an entry id or its time prefix, e.g. {@code 2027-01-31T00:00:00.000Z}
      */
-    List<Entry> read(String after, Predicate<Entry> wanted, int max);
+    Stream<Entry> oldestFirst(String after);
+
+    /** @param before an entry id; empty for the newest entry */
+    Stream<Entry> newestFirst(String after, String before);
 
     /**
      * @param who the caller's name; empty if unknown

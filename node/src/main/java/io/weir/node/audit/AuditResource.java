@@ -13,11 +13,11 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -48,18 +48,10 @@ public final class AuditResource implements AdminExtension {
         int max = call.number("limit", 1, MAX, USUALLY);
         Predicate<AuditReport.Entry> wanted =
                 entry -> who.isEmpty() || entry.who().equals(who.get());
-        List<AuditReport.Entry> entries = call.flag("newest")
-                ? log
-                        .read(
-                                since,
-                                wanted.and(
-                                        entry -> after.isEmpty() || entry.id().compareTo(after) < 0),
-                                Integer.MAX_VALUE)
-                        .stream()
-                        .sorted(Comparator.comparing(AuditReport.Entry::id).reversed())
-                        .limit(max)
-                        .toList()
-                : log.read(after.compareTo(since) > 0 ? after : since, wanted, max);
+        Stream<AuditReport.Entry> ordered = call.flag("newest")
+                ? log.newestFirst(since, after)
+                : log.oldestFirst(after.compareTo(since) > 0 ? after : since);
+        List<AuditReport.Entry> entries = ordered.filter(wanted).limit(max).toList();
         String next =
                 entries.size() < max ? "" : entries.get(entries.size() - 1).id();
         return AdminResponses.ok(new AuditReport(entries, next));

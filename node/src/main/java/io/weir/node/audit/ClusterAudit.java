@@ -28,7 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -38,7 +38,7 @@ import scala.concurrent.ExecutionContextExecutor;
 
 /** Replicates a bounded number of entries from all nodes. This node's entries are retained longer in its journal. Thread-safe. */
 public final class ClusterAudit implements AuditLog {
-    /** Total entries held on each node, about 5 MB. */
+    /** Total entries held on each node, of 0.4 to 2 KB. */
     static final int MAX_ENTRIES = 10_000;
 
     private static final long ROTATE_BYTES = 10L * 1024 * 1024;
@@ -62,7 +62,7 @@ public final class ClusterAudit implements AuditLog {
     private final Scheduler scheduler;
     private final Duration retryAfter;
     private final Semaphore writing = new Semaphore(1, true);
-    private final ConcurrentSkipListMap<String, Entry> held = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<String, Held> held = new ConcurrentSkipListMap<>();
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -108,7 +108,7 @@ public final class ClusterAudit implements AuditLog {
             } else {
                 AuditLine.read(text)
                         .ifPresentOrElse(
-                                entry -> held.put(id, entry),
+                                entry -> held.put(id, Held.of(entry, text)),
                                 () -> LOG.error("The audit entry {} has been modified and is ignored", id));
             }
         });
@@ -245,11 +245,22 @@ public final class ClusterAudit implements AuditLog {
     }
 
     @Override
-    public List<Entry> read(String after, Predicate<Entry> wanted, int max) {
-        return held.tailMap(after, false).values().stream()
-                .filter(wanted)
-                .limit(max)
-                .toList();
+    public Stream<Entry> oldestFirst(String after) {
+        return decoded(held.tailMap(after, false));
+    }
+
+    @Override
+    public Stream<Entry> newestFirst(String after, String before) {
+        if (before.isEmpty()) {
+            return decoded(held.tailMap(after, false).descendingMap());
+        }
+        return before.compareTo(after) <= 0
+                ? Stream.empty()
+                : decoded(held.subMap(after, false, before, false).descendingMap());
+    }
+
+    private static Stream<Entry> decoded(Map<String, Held> entries) {
+        return entries.values().stream().flatMap(entry -> AuditLine.read(entry.line()).stream());
     }
 
     /**
@@ -259,21 +270,17 @@ public final class ClusterAudit implements AuditLog {
      *
      * @param max number of entries to retain
      */
-    static Set<String> toEvict(SortedMap<String, Entry> held, int max) {
+    static Set<String> toEvict(SortedMap<String, Held> held, int max) {
         Set<String> gone = new LinkedHashSet<>();
         int over = Math.max(0, held.size() - max);
-        long refusals = held.values().stream().filter(ClusterAudit::isRefusal).count();
-        long beyondShare = Math.max(0, refusals - max / SHARE_OF_REFUSALS);
-        held.values().stream()
-                .filter(ClusterAudit::isRefusal)
-                .limit(Math.min(over, beyondShare))
-                .forEach(entry -> gone.add(entry.id()));
-        List<Entry> ofConsumers = held.values().stream()
-                .filter(entry -> !isRefusal(entry) && entry.resource().startsWith("/v1/consumers"))
-                .toList();
+        List<String> refusals = ids(held, Kind.REFUSAL);
+        refusals.stream()
+                .limit(Math.min(over, Math.max(0, refusals.size() - max / SHARE_OF_REFUSALS)))
+                .forEach(gone::add);
+        List<String> ofConsumers = ids(held, Kind.CONSUMER);
         ofConsumers.stream()
                 .limit(Math.min(over - gone.size(), Math.max(0, ofConsumers.size() - max / 2)))
-                .forEach(entry -> gone.add(entry.id()));
+                .forEach(gone::add);
         held.keySet().stream()
                 .filter(id -> !gone.contains(id))
                 .limit(over - gone.size())
@@ -282,7 +289,26 @@ public final class ClusterAudit implements AuditLog {
         return gone;
     }
 
-    private static boolean isRefusal(Entry entry) {
-        return entry.outcome() == 401 || entry.outcome() == 403;
+    private static List<String> ids(SortedMap<String, Held> held, Kind kind) {
+        return held.entrySet().stream()
+                .filter(entry -> entry.getValue().kind() == kind)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    enum Kind {
+        REFUSAL,
+        CONSUMER,
+        OTHER
+    }
+
+    /** The replicated log holds the line anyway. A parsed copy would more than double the memory. */
+    record Held(String line, Kind kind) {
+        static Held of(Entry entry, String line) {
+            if (entry.outcome() == 401 || entry.outcome() == 403) {
+                return new Held(line, Kind.REFUSAL);
+            }
+            return new Held(line, entry.resource().startsWith("/v1/consumers") ? Kind.CONSUMER : Kind.OTHER);
+        }
     }
 }

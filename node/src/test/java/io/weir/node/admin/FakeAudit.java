@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Remembers what it was told. */
 public final class FakeAudit implements AuditLog {
@@ -19,7 +19,12 @@ public final class FakeAudit implements AuditLog {
     }
 
     @Override
-    public List<Entry> read(String after, Predicate<Entry> wanted, int max) {
-        return List.of();
+    public Stream<Entry> oldestFirst(String after) {
+        return Stream.empty();
+    }
+
+    @Override
+    public Stream<Entry> newestFirst(String after, String before) {
+        return Stream.empty();
     }
 }

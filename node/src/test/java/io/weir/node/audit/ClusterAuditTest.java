@@ -65,11 +65,13 @@ class ClusterAuditTest {
                     () -> read(one).size() == 2 && read(other).size() == 2);
 
             assertThat(read(other)).extracting(Entry::who).containsExactlyInAnyOrder("ci", "ops");
-            assertThat(other.read(first.id(), entry -> true, 10))
-                    .extracting(Entry::id)
-                    .doesNotContain(first.id());
-            assertThat(one.read("", entry -> entry.who().equals("ops"), 10)).hasSize(1);
-            Entry entry = one.read("", it -> it.who().equals("ci"), 10).get(0);
+            assertThat(other.oldestFirst(first.id())).extracting(Entry::id).doesNotContain(first.id());
+            assertThat(one.newestFirst("", "").filter(entry -> entry.who().equals("ops")))
+                    .hasSize(1);
+            Entry entry = one.oldestFirst("")
+                    .filter(it -> it.who().equals("ci"))
+                    .toList()
+                    .get(0);
             assertThat(entry.node()).isEqualTo("node-1");
             assertThat(entry.changes()).containsExactly("route a: added");
             assertThat(entry.before()).isEqualTo(7);
@@ -201,7 +203,7 @@ class ClusterAuditTest {
     }
 
     private static List<Entry> read(ClusterAudit audit) {
-        return audit.read("", entry -> true, 100);
+        return audit.oldestFirst("").toList();
     }
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ final class EvictionTest {
     })
     void whatIsLeft(String held, String left, String reason) {
         SortedMap<String, Entry> entries = entries(held);
-        entries.keySet().removeAll(ClusterAudit.toEvict(entries, 10));
+        entries.keySet().removeAll(toEvict(entries, 10));
         StringBuilder kinds = new StringBuilder();
         entries.values().forEach(entry -> kinds.append(entry.outcome() == 200 ? '+' : '-'));
         assertThat(kinds.toString()).as(reason).isEqualTo(left);
@@ -35,11 +36,17 @@ final class EvictionTest {
             Entry failed = entry(1_000 + i, i % 2 == 0 ? 401 : 403);
             entries.put(failed.id(), failed);
             if (entries.size() > 110) {
-                entries.keySet().removeAll(ClusterAudit.toEvict(entries, 100));
+                entries.keySet().removeAll(toEvict(entries, 100));
             }
         }
         assertThat(entries.values()).filteredOn(entry -> entry.outcome() == 200).hasSize(60);
         assertThat(entries.lastKey()).as("the latest are there").isEqualTo("1999");
+    }
+
+    private static Set<String> toEvict(SortedMap<String, Entry> entries, int max) {
+        SortedMap<String, ClusterAudit.Held> held = new TreeMap<>();
+        entries.forEach((id, entry) -> held.put(id, ClusterAudit.Held.of(entry, "")));
+        return ClusterAudit.toEvict(held, max);
     }
 
     private static SortedMap<String, Entry> entries(String kinds) {
