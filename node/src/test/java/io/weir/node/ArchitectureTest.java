@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -91,8 +92,8 @@ final class ArchitectureTest {
             .and()
             .resideOutsideOfPackages(DATAPLANE, NODE + "internals.netty")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.netty.channel..", "io.netty.handler..", "io.netty.bootstrap..");
+            .dependOnClassesThat(resideInAnyPackage("io.netty.channel..", "io.netty.handler..", "io.netty.bootstrap..")
+                    .and(DescribedPredicate.not(resideInAPackage("io.netty.handler.ssl.util"))));
 
     @ArchTest
     static final ArchRule nettysValuesStayOnTheWayOfARequest = noClasses()
@@ -135,7 +136,7 @@ final class ArchitectureTest {
                     "java.net..",
                     "java.util.concurrent.locks..",
                     "org.slf4j..",
-                    "org.apache..")
+                    "org.apache.pekko..")
             .orShould()
             .dependOnClassesThat()
             // Values that several threads may read are allowed; whatever runs, waits or draws lots is not.

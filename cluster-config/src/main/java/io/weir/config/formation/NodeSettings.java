@@ -341,6 +341,7 @@ public record NodeSettings(
      * @param kubeconfig empty for the pod's service account
      * @param service {@code NAMESPACE/NAME} of the Service in front of the nodes
      * @param addressPool an IPv4 network with an address for each Gateway
+     * @param defaultCertificate {@code NAMESPACE/NAME} of a Secret
      */
     public record Kubernetes(
             Optional<Path> kubeconfig,
@@ -348,7 +349,9 @@ public record NodeSettings(
             Optional<String> addressPool,
             String ingressClass,
             List<String> trusted,
-            boolean proxyProtocol) {}
+            boolean proxyProtocol,
+            Optional<String> defaultCertificate,
+            boolean externalNames) {}
 
     public enum Role {
         /** The cluster chooses one of the other two. */

@@ -135,7 +135,12 @@ public final class NodeSettingsReader {
                         "an IPv4 network from /8 to /30, e.g. 127.0.10.0/24"),
                 reader.required("weir.kubernetes.ingress-class", ValueParsers::name, ValueParsers.NAME, "weir"),
                 reader.list("weir.kubernetes.trusted", ValueParsers::network, ValueParsers.NETWORK),
-                reader.flag("weir.kubernetes.proxy-protocol")));
+                reader.flag("weir.kubernetes.proxy-protocol"),
+                reader.value(
+                        "weir.kubernetes.default-certificate",
+                        text -> Optional.of(text).filter(name -> name.matches("[a-z0-9-]+/[a-z0-9.-]+")),
+                        "NAMESPACE/NAME of a Secret"),
+                reader.flag("weir.kubernetes.external-names")));
     }
 
     private static Optional<String> addressPool(String text) {

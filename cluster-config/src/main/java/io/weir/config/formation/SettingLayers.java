@@ -206,6 +206,8 @@ final class SettingLayers {
                 "weir.kubernetes.service",
                 "weir.kubernetes.address-pool",
                 "weir.kubernetes.ingress-class",
+                "weir.kubernetes.default-certificate",
+                "weir.kubernetes.external-names",
                 "weir.kubernetes.trusted",
                 "weir.kubernetes.proxy-protocol",
                 "weir.access-log.output",

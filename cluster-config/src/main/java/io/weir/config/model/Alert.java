@@ -14,6 +14,7 @@ public record Alert(String name, Condition when, String description, int minRequ
 
     public enum Signal {
         ERRORS,
+        CLIENT_ERRORS,
         REQUESTS,
         P50,
         P90,

@@ -103,12 +103,14 @@ public sealed interface Credential {
     /**
      * Delegates the decision to an external server, whose response may go to the client.
      *
-     * @param requestFields headers sent to it besides method, address and client
+     * @param requestFields headers sent to it besides method, address and client, or {@link #ALL}
      * @param responseFields its response headers to pass to backends
      * @param consumerField its response header that names the consumer
      * @param admitsWhenDown whether to fail open when it does not respond
      * @param login where clients are sent after a 401; may contain {@link #URL}
      * @param sendsOriginalUrl whether it also gets {@code X-Original-URL} and {@code X-Original-Method}
+     * @param clientFields headers of its 2xx response to pass to the client
+     * @param verifies whether its certificate is verified
      */
     record ForwardAuth(
             URI url,
@@ -119,10 +121,17 @@ public sealed interface Credential {
             boolean admitsWhenDown,
             Optional<SecretRef> trust,
             Optional<String> login,
-            boolean sendsOriginalUrl)
+            boolean sendsOriginalUrl,
+            List<String> clientFields,
+            boolean verifies)
             implements Credential {
         /** Stands for the escaped URL of the request. */
         public static final String URL = "{url}";
+
+        /** The same for its path and query. */
+        public static final String URI = "{uri}";
+
+        public static final String ALL = "*";
 
         public ForwardAuth {
             requestFields = List.copyOf(requestFields);

@@ -38,9 +38,14 @@ public record GatewayConfig(
      * @param deniesWithoutRule routes without an authorize policy deny all requests
      * @param paths how backends handle paths, unless their upstream overrides it
      * @param importance by consumer plan, for routes that have none
+     * @param parts what the tokens of a part may claim, by its name
      */
-    public record Defaults(boolean deniesWithoutRule, PathHandling paths, Map<String, Importance> importance) {
-        public static final Defaults NONE = new Defaults(false, PathHandling.NONE, Map.of());
+    public record Defaults(
+            boolean deniesWithoutRule,
+            PathHandling paths,
+            Map<String, Importance> importance,
+            Map<String, Scope> parts) {
+        public static final Defaults NONE = new Defaults(false, PathHandling.NONE, Map.of(), Map.of());
     }
 
     /** The names of endpoints that have to be looked up. */

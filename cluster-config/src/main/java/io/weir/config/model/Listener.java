@@ -58,8 +58,10 @@ public record Listener(
      *
      * @param hosts exact or {@code *.example.com}, in lower case; empty for all other hosts
      * @param certificates some of the listener's; empty leaves the choice to the listener
+     * @param client in place of the listener's
      */
-    public record Site(String name, List<String> hosts, List<String> certificates) {}
+    public record Site(
+            String name, List<String> hosts, List<String> certificates, Optional<ListenerTls.Client> client) {}
 
     /**
      * How request headers are read.
@@ -182,7 +184,9 @@ public record Listener(
          * @param trust the accepted CAs, as PEM
          * @param crl their revocation lists, as PEM
          * @param forward passes the certificate to the backend (RFC 9440)
+         * @param ed25519 whether clients may have such keys; empty if that depends on the authorities
          */
-        public record Client(SecretRef trust, Mode mode, Optional<SecretRef> crl, boolean forward) {}
+        public record Client(
+                SecretRef trust, Mode mode, Optional<SecretRef> crl, boolean forward, Optional<Boolean> ed25519) {}
     }
 }

@@ -34,6 +34,20 @@ public sealed interface PasswordHash {
         }
     }
 
+    /** {@code $apr1$SALT$HASH}, the default of {@code htpasswd}. It is quick to guess, so only such files may have it. */
+    record Apr1(String text) implements PasswordHash {
+        @Override
+        public String toString() {
+            return "an apr1 hash";
+        }
+    }
+
+    /** As {@link #parse}, for a line of an htpasswd file after the name. A comment may follow a colon. */
+    static Optional<PasswordHash> ofFile(String rest) {
+        String text = rest.replaceFirst(":.*", "");
+        return Forms.APR1.matcher(text).matches() ? Optional.of(new Apr1(text)) : parse(text);
+    }
+
     /** Returns the text if it is a valid hash. */
     static Optional<String> accept(String text) {
         return parse(text).map(hash -> text);
@@ -56,6 +70,7 @@ public sealed interface PasswordHash {
     final class Forms {
         private static final String BASE64 = "([A-Za-z0-9+/.]{11,88})";
         private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
+        private static final Pattern APR1 = Pattern.compile("\\$apr1\\$[./A-Za-z0-9]{1,8}\\$[./A-Za-z0-9]{22}");
         private static final Pattern ARGON2 = Pattern.compile(
                 "\\$argon2id\\$v=19\\$m=(\\d{1,7}),t=(\\d{1,2}),p=(\\d{1,2})\\$" + BASE64 + "\\$" + BASE64);
         private static final Pattern PBKDF2 =

@@ -110,10 +110,37 @@ public interface Policy {
     /**
      * @param tokens taken when a request is admitted
      * @param responseHeader has the whole cost, of which the rest is charged afterwards
-     * @param responseJson JSON pointers to numbers in the body, whose sum is the whole cost
+     * @param responseJson JSON pointers to numbers in the body. The highest of each inner list counts, and their sum is the whole cost
+     * @param totals pointers to the whole cost, which count if they are higher
      */
-    record Cost(int tokens, Optional<String> responseHeader, List<String> responseJson) {
-        public static final Cost ONE = new Cost(1, Optional.empty(), List.of());
+    record Cost(int tokens, Optional<String> responseHeader, List<List<String>> responseJson, List<String> totals) {
+        public static final Cost ONE = new Cost(1, Optional.empty(), List.of(), List.of());
+
+        /** The tokens in the responses of OpenAI, Anthropic and Gemini. Anthropic's input is without what its cache has. */
+        public static final Cost MODEL_TOKENS = new Cost(
+                1,
+                Optional.empty(),
+                List.of(
+                        List.of(
+                                "/usage/prompt_tokens",
+                                "/usage/input_tokens",
+                                "/message/usage/input_tokens",
+                                "/response/usage/input_tokens",
+                                "/usageMetadata/promptTokenCount"),
+                        List.of("/usage/cache_creation_input_tokens", "/message/usage/cache_creation_input_tokens"),
+                        List.of("/usage/cache_read_input_tokens", "/message/usage/cache_read_input_tokens"),
+                        List.of(
+                                "/usage/completion_tokens",
+                                "/usage/output_tokens",
+                                "/message/usage/output_tokens",
+                                "/response/usage/output_tokens",
+                                "/usageMetadata/candidatesTokenCount")),
+                List.of(
+                        "/usage/total_tokens",
+                        "/response/usage/total_tokens",
+                        "/interaction/usage/total_tokens",
+                        "/usageMetadata/totalTokenCount"));
+
         public static final int MAX = 1_000_000_000;
 
         public boolean isFixed() {
@@ -166,6 +193,7 @@ public interface Policy {
      * @param forward additional identity headers for backends, by name
      * @param guessing empty disables throttling of failed logins
      * @param stripsElsewhere removes its credentials and identity headers on routes without it too
+     * @param consumerGroups the only groups whose consumers it identifies; empty for all
      */
     record Authenticate(
             String name,
@@ -173,8 +201,19 @@ public interface Policy {
             boolean forwardCredentials,
             Map<String, IdentityTemplate> forward,
             Optional<FailedLoginLimit> guessing,
-            boolean stripsElsewhere)
+            boolean stripsElsewhere,
+            List<String> consumerGroups)
             implements Policy {
+        public Authenticate(
+                String name,
+                Requirement requirement,
+                boolean forwardCredentials,
+                Map<String, IdentityTemplate> forward,
+                Optional<FailedLoginLimit> guessing,
+                boolean stripsElsewhere) {
+            this(name, requirement, forwardCredentials, forward, guessing, stripsElsewhere, List.of());
+        }
+
         public Authenticate {
             forward = Collections.unmodifiableMap(new LinkedHashMap<>(forward));
         }

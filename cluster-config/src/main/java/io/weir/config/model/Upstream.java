@@ -271,8 +271,16 @@ public record Upstream(
      * @param connections open connections per node and endpoint; 0 means unbounded
      * @param pending exchanges per node and endpoint that wait for a connection; 0 means none may wait once {@code connections} is reached
      */
-    public record UpstreamLimits(int connections, int pending, Optional<Concurrency> concurrency) {
-        public static final UpstreamLimits DEFAULT = new UpstreamLimits(0, 1024, Optional.empty());
+    public record UpstreamLimits(
+            int connections,
+            int pending,
+            Optional<Concurrency> concurrency,
+            Optional<Concurrency> endpointConcurrency) {
+        public static final UpstreamLimits DEFAULT = new UpstreamLimits(0, 1024, Optional.empty(), Optional.empty());
+
+        public boolean hasConcurrency() {
+            return concurrency.isPresent() || endpointConcurrency.isPresent();
+        }
     }
 
     /** The protocol used to reach an upstream's endpoints. */

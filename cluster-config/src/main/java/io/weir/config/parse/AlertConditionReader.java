@@ -27,7 +27,7 @@ final class AlertConditionReader {
     private static final int MAX_LENGTH = 200;
     private static final String NUMBER = "\\d{1,12}(\\.\\d{1,6})?";
     private static final Pattern FORM =
-            Pattern.compile("(?<signal>\\w+) ?\\( ?(?<subject>[^ ,()\\p{C}]*) ?(?:, ?(?<objective>[^ ,()]+) ?)?\\)"
+            Pattern.compile("(?<signal>[\\w-]+) ?\\( ?(?<subject>[^ ,()\\p{C}]*) ?(?:, ?(?<objective>[^ ,()]+) ?)?\\)"
                     + " ?(?<operator>[<>]=?) ?(?<value>[^ %]+(?: ?%)?)"
                     + "(?: over (?<over>\\S+))?(?: for (?<for>\\S+))?");
 
@@ -154,7 +154,7 @@ final class AlertConditionReader {
                         duration("the threshold", text, Duration.ZERO, Duration.ofDays(365))
                                         .toNanos()
                                 / 1e6;
-                    case ERRORS, UNHEALTHY -> number(text, "%?", "a number, or a percentage up to 100%");
+                    case ERRORS, CLIENT_ERRORS, UNHEALTHY -> number(text, "%?", "a number, or a percentage up to 100%");
                     case BUDGET -> number(text, "%", "a percentage up to 100%");
                     case REQUESTS, BURN, LIMITED -> number(text, "", "a number without a unit");
                 };

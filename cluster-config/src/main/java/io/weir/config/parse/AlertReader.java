@@ -57,7 +57,7 @@ final class AlertReader {
 
     private static boolean isRelative(Alert.Condition when) {
         return switch (when.signal()) {
-            case ERRORS -> when.threshold().percent();
+            case ERRORS, CLIENT_ERRORS -> when.threshold().percent();
             case P50, P90, P95, P99, BURN, BUDGET -> true;
             case REQUESTS, LIMITED, UNHEALTHY, EXPIRY -> false;
         };

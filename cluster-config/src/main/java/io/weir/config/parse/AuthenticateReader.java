@@ -37,9 +37,10 @@ final class AuthenticateReader {
         Optional<FailedLoginLimit> guessing = failureLimit(fields);
         boolean strips = fields.value("other-routes", ValueParsers.either("strip", "keep"), "strip or keep")
                 .orElse(true);
+        List<String> groups = ScopeReader.groups(fields);
         fields.end();
         checkAnonymous(requirement, fields);
-        return new Policy.Authenticate(name, requirement, forward, forwarded, guessing, strips);
+        return new Policy.Authenticate(name, requirement, forward, forwarded, guessing, strips, groups);
     }
 
     private static Map<String, IdentityTemplate> forward(MappingReader fields) {

@@ -29,11 +29,20 @@ final class ConcurrencyReader {
                 max.equals(Optional.of(Concurrency.ADAPTIVE)) ? Concurrency.AUTOMATIC_QUEUE : Concurrency.DEFAULT_QUEUE;
         Concurrency limit = withQueue(limits, new Concurrency(max.orElse(1), queue, Concurrency.DEFAULT_WAIT));
         for (String field : List.of("queue", "wait")) {
-            if (limits.has(field) && !limits.has("concurrency")) {
-                limits.mistake(field, "has no effect without concurrency", field + " only beside concurrency");
+            if (limits.has(field) && !limits.has("concurrency") && !limits.has("endpoint-concurrency")) {
+                limits.mistake(
+                        field,
+                        "has no effect without concurrency",
+                        field + " only beside concurrency or endpoint-concurrency");
             }
         }
         return max.map(present -> limit);
+    }
+
+    static Optional<Concurrency> ofEndpoints(MappingReader limits) {
+        return limits.value("endpoint-concurrency", ConcurrencyReader::number, NUMBER)
+                .map(max ->
+                        withQueue(limits, new Concurrency(max, Concurrency.DEFAULT_QUEUE, Concurrency.DEFAULT_WAIT)));
     }
 
     static Concurrency.PerKey policy(String name, MappingReader fields) {

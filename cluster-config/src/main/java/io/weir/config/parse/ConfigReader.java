@@ -141,7 +141,8 @@ public final class ConfigReader {
                 fields.value("authorize", ValueParsers.either("deny", "allow"), "allow or deny")
                         .orElse(false),
                 PathHandlingReader.read(fields, false),
-                ConcurrencyReader.importanceOfPlans(fields));
+                ConcurrencyReader.importanceOfPlans(fields),
+                ScopeReader.ofParts(fields));
         fields.reserved("timeouts", "limits", "policies", "retry").end();
         return defaults;
     }

@@ -156,7 +156,10 @@ final class CredentialReader {
         private ForwardAuthReader() {}
 
         static Optional<Credential> read(MappingReader fields) {
-            List<String> asked = fields.words("copy-request-headers", FIELDS, ForwardAuthReader::field);
+            List<String> asked = fields.words(
+                    "copy-request-headers",
+                    FIELDS,
+                    text -> text.equals(Credential.ForwardAuth.ALL) ? Optional.of(text) : field(text));
             Credential read = new Credential.ForwardAuth(
                     fields.required("url", ServerUrls::any, ServerUrls.ANY, NOWHERE),
                     fields.has("copy-request-headers") ? asked : REQUEST_FIELDS,
@@ -170,8 +173,13 @@ final class CredentialReader {
                     fields.value(
                             "login",
                             ForwardAuthReader::login,
-                            "a path or an http(s) URL, whose query may contain {url}"),
-                    fields.flag("original-url", false));
+                            "a path or an http(s) URL, whose query may contain {url} or {uri}"),
+                    fields.flag("original-url", false),
+                    fields.words("client-response-headers", FIELDS, HeaderEditTarget::addableHeader),
+                    fields.flag("verify", true));
+            if (fields.has("trust") && !fields.flag("verify", true)) {
+                fields.mistake("trust", "has no effect with verify: false", "one of the two");
+            }
             fields.reserved("cache").end();
             return Optional.of(read);
         }
@@ -180,7 +188,10 @@ final class CredentialReader {
             int query = text.indexOf('?');
             String plain = query < 0
                     ? text
-                    : text.substring(0, query) + text.substring(query).replace(Credential.ForwardAuth.URL, "");
+                    : text.substring(0, query)
+                            + text.substring(query)
+                                    .replace(Credential.ForwardAuth.URL, "")
+                                    .replace(Credential.ForwardAuth.URI, "");
             return plain.matches("(/|https?://[^/]).*") && RedirectReader.isUrlText(plain)
                     ? Optional.of(text)
                     : Optional.empty();

@@ -94,7 +94,9 @@ final class CrossChecks {
     /** Two sockets cannot share a port on one address; {@code 0.0.0.0} and {@code ::} are every address. */
     void listener(Listener listener, ConfigLocation place) {
         clientCertificatesRequested |=
-                listener.tls().flatMap(ListenerTls::client).isPresent();
+                listener.tls().flatMap(ListenerTls::client).isPresent()
+                        || listener.sites().stream()
+                                .anyMatch(site -> site.client().isPresent());
         HostPort address = listener.address();
         if (address.port() == 0 || address.host().isEmpty()) {
             return;
@@ -363,9 +365,13 @@ final class CrossChecks {
         }
     }
 
+    private static String limitName(Upstream upstream) {
+        return upstream.limits().concurrency().isPresent() ? "limits.concurrency" : "limits.endpoint-concurrency";
+    }
+
     private void checkHedge(Upstream upstream, String owner, Routable taker) {
-        if (upstream.limits().concurrency().isPresent()) {
-            mistakes.add(taker.at, "hedge would exceed limits.concurrency of " + owner, "only one of the two");
+        if (upstream.limits().hasConcurrency()) {
+            mistakes.add(taker.at, "hedge would exceed " + limitName(upstream) + " of " + owner, "only one of the two");
         }
         if (upstream.sticky().isPresent() || upstream.balance().kind() == Balance.Kind.FIRST) {
             String message = "hedge needs a second endpoint, but " + owner + " allows only one for a request";
@@ -449,8 +455,11 @@ final class CrossChecks {
 
         private void check(Use use, Upstream upstream) {
             String owner = "upstream \"" + upstream.name() + "\"";
-            if (upstream.limits().concurrency().isPresent()) {
-                mistakes.add(use.place, owner + " has limits.concurrency, which requires HTTP", "limits.connections");
+            if (upstream.limits().hasConcurrency()) {
+                mistakes.add(
+                        use.place,
+                        owner + " has " + limitName(upstream) + ", which requires HTTP",
+                        "limits.connections");
             }
             if (upstream.sticky().isPresent()) {
                 mistakes.add(use.place, owner + " is sticky, which requires HTTP", "balance: { hash: address }");

@@ -186,13 +186,14 @@ final class ListenerReader {
         return name;
     }
 
-    private static Client client(MappingReader fields) {
+    static Client client(MappingReader fields) {
         Client client = new Client(
                 fields.required("trust", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
                 fields.required(
                         "mode", ListenerReader::clientMode, "optional, required or optional-unverified", Mode.REQUIRED),
                 fields.value("crl", ValueParsers::secretRef, ValueParsers.SECRET),
-                fields.flag("forward", false));
+                fields.flag("forward", false),
+                fields.value("ed25519", ValueParsers::bool, ValueParsers.TRUTH));
         fields.end();
         return client;
     }

@@ -8,6 +8,7 @@ import io.weir.config.model.ExtAuthzPolicy;
 import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HttpsPolicy;
+import io.weir.config.model.NginxHeadersPolicy;
 import io.weir.config.model.Policy;
 import io.weir.config.model.ProtectionPolicy;
 import io.weir.config.model.RequestKey;
@@ -123,6 +124,12 @@ public record PolicyKind<P extends Policy>(
                     AddHeadersPolicy.class,
                     "a mapping with response",
                     RewriteReader::addHeaders,
+                    Rule.ONCE_PER_ROUTE),
+            of(
+                    "nginx-headers",
+                    NginxHeadersPolicy.class,
+                    "a mapping such as { client-certificate: names }, or {}",
+                    NginxHeadersReader::read,
                     Rule.ONCE_PER_ROUTE),
             of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE),
             of(

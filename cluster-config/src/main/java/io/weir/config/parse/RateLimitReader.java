@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Reads {@code rate-limit} of a policy. */
@@ -21,6 +22,7 @@ final class RateLimitReader {
     private static final String COST = "a whole number from 1 to " + Policy.Cost.MAX
             + ", { response-header: X-Cost } or { response-json: /usage/total_tokens }";
     private static final Pattern POINTER = Pattern.compile("(/([^/~\"\\\\\\p{Cntrl}]|~[01]){1,200}){1,16}");
+    private static final String TOKENS = "model-tokens";
     private static final double FASTEST = 1e9;
     private static final long MAX_BURST = 1_000_000_000;
 
@@ -59,21 +61,49 @@ final class RateLimitReader {
         if (fields.json("cost") instanceof SyntaxNode.Mapping) {
             MappingReader cost = fields.child("cost", COST).orElseThrow();
             Optional<String> header = cost.value("response-header", ValueParsers::headerName, ValueParsers.FIELD);
-            List<String> pointers = cost.oneOrMore(
-                    "response-json",
-                    "a JSON pointer such as /usage/total_tokens",
-                    text -> ValueParsers.matching(POINTER, text));
+            List<List<String>> pointers = pointers(cost);
             if (cost.has("response-header") == cost.has("response-json") || cost.isEmptyList("response-json")) {
                 cost.mistakes().add(cost.place(), "needs one of response-header and response-json", "exactly one");
             }
             cost.end();
-            return new Policy.Cost(1, header, pointers.stream().distinct().toList());
+            return pointers.equals(List.of(List.of(TOKENS)))
+                    ? Policy.Cost.MODEL_TOKENS
+                    : new Policy.Cost(1, header, pointers.stream().distinct().toList(), List.of());
         }
         return new Policy.Cost(
                 fields.value("cost", text -> ValueParsers.integer(text, 1, Policy.Cost.MAX), COST)
                         .orElse(1),
                 Optional.empty(),
+                List.of(),
                 List.of());
+    }
+
+    private static List<List<String>> pointers(MappingReader cost) {
+        String field = "response-json";
+        String expected = "a JSON pointer such as /usage/total_tokens";
+        Function<String, Optional<String>> pointer = text -> ValueParsers.matching(POINTER, text);
+        if (!(cost.tree(field) instanceof SyntaxNode.Sequence list)) {
+            return cost.value(
+                            field,
+                            text -> text.equals(TOKENS) ? Optional.of(text) : pointer.apply(text),
+                            TOKENS + ", or " + expected)
+                    .map(one -> List.of(List.of(one)))
+                    .orElse(List.of());
+        }
+        if (list.items().stream().noneMatch(SyntaxNode.Sequence.class::isInstance)) {
+            return cost.words(field, expected, pointer).stream().map(List::of).toList();
+        }
+        return cost.items(field, expected, (item, at) -> {
+            List<SyntaxNode> alternatives = item instanceof SyntaxNode.Sequence inner ? inner.items() : List.of(item);
+            List<String> valid = alternatives.stream()
+                    .flatMap(one -> pointer.apply(SyntaxNodes.text(one)).stream())
+                    .toList();
+            if (valid.isEmpty() || valid.size() < alternatives.size()) {
+                cost.mistakes()
+                        .add(new ConfigLocation(item.at(), at), "is not a JSON pointer or a list of them", expected);
+            }
+            return valid;
+        });
     }
 
     /** @param inherited has the rate or the quota that {@code fields} leave out */

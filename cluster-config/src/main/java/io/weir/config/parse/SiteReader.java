@@ -20,10 +20,15 @@ final class SiteReader {
     /** Who has each host pattern; the empty one stands for all other hosts. */
     private final Map<String, String> owners = new HashMap<>();
 
-    private SiteReader() {}
+    private final boolean allowsClient;
+
+    private SiteReader(boolean allowsClient) {
+        this.allowsClient = allowsClient;
+    }
 
     static List<Site> read(MappingReader listener, Optional<ListenerTls> tls, Optional<ListenerTcp> passthrough) {
-        SiteReader reader = new SiteReader();
+        SiteReader reader =
+                new SiteReader(tls.filter(terms -> !terms.hasHttp3()).isPresent() && !listener.has("tcp"));
         tls.ifPresent(terms -> reader.certificates.addAll(terms.certificates()));
         passthrough.ifPresent(tcp -> tcp.byName().keySet().forEach(host -> reader.owners.put(host, "passthrough")));
         if (listener.has("sites") && listener.has("tcp") && tls.isEmpty()) {
@@ -37,8 +42,14 @@ final class SiteReader {
                 fields.reading().names().declare(NameRegistry.Kind.SITE, fields),
                 RouteReader.hosts(fields),
                 RouteReader.distinct(
-                        fields, "certificates", "the name of one of the listener's certificates", ValueParsers::name));
+                        fields, "certificates", "the name of one of the listener's certificates", ValueParsers::name),
+                fields.child("client", "a mapping such as { trust: \"file:ca.pem\", mode: required }")
+                        .map(ListenerReader::client));
         fields.end();
+        if (site.client().isPresent() && !allowsClient) {
+            fields.mistake(
+                    "client", "is not available on this listener", "a listener with tls, and without h3 and tcp");
+        }
         for (String host : site.hosts().isEmpty() ? List.of("") : site.hosts()) {
             String other = owners.putIfAbsent(host, "site \"" + site.name() + "\"");
             if (other != null && host.isEmpty()) {

@@ -311,7 +311,8 @@ final class UpstreamReader {
         UpstreamLimits limits = new UpstreamLimits(
                 fields.integer("connections", normal.connections(), 0, 1_000_000),
                 fields.integer("pending", normal.pending(), 0, 1_000_000),
-                ConcurrencyReader.ofUpstream(fields));
+                ConcurrencyReader.ofUpstream(fields),
+                ConcurrencyReader.ofEndpoints(fields));
         fields.end();
         return limits;
     }

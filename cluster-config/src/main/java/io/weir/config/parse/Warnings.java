@@ -29,6 +29,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds valid settings that are probably unintended. */
 public final class Warnings {
@@ -242,12 +244,28 @@ public final class Warnings {
         }
     }
 
+    private static List<String> upstreams(Route route) {
+        return route.branches().stream()
+                .flatMap(branch -> branch.action() instanceof Route.Action.Forward forward
+                        ? forward.targets().stream()
+                        : Stream.empty())
+                .map(Route.Action.Target::upstream)
+                .toList();
+    }
+
     private static List<Warning> ofStickyCookies(GatewayConfig document) {
         List<Warning> found = new ArrayList<>();
         Map<Upstream.Sticky.Cookie, String> first = new HashMap<>();
+        // In a split, one cookie is right: it names the side too.
+        Set<String> inSplits = document.routes().stream()
+                .map(Warnings::upstreams)
+                .filter(names -> names.size() > 1)
+                .flatMap(List::stream)
+                .collect(Collectors.toSet());
         for (Upstream upstream : document.upstreams()) {
             if (upstream.sticky().orElse(null) instanceof Upstream.Sticky.Cookie cookie
-                    && first.putIfAbsent(cookie, upstream.name()) != null) {
+                    && first.putIfAbsent(cookie, upstream.name()) != null
+                    && !(inSplits.contains(upstream.name()) && inSplits.contains(first.get(cookie)))) {
                 found.add(
                         new Warning(
                                 "",

@@ -191,7 +191,8 @@ class DocumentMistakesTest {
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [10.0.0.1]}}]  | certificates[0].acme.hosts[0] | "10.0.0.1"
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test, A.test]}}] | certificates[0].acme.hosts | has a.test twice
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test], contact: ops@a.test}}] | certificates[0].acme.contact | "ops@a.test"
-        certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test], challenge: dns-01}}] | certificates[0].acme.challenge | "dns-01"
+        certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test], challenge: dns-02}}] | certificates[0].acme.challenge | "dns-02"
+        certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test], challenge: dns-01}}] | certificates[0].acme.dns | is missing
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test], key: dsa}}] | certificates[0].acme.key | "dsa"
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test], external-account: {key-id: k}}}] | certificates[0].acme.external-account.secret | is missing
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test]}, uploaded: true}] | certificates[0].uploaded | not a known field

@@ -36,7 +36,7 @@ public final class AlertSignals {
     /** @param text the measurement, for people */
     public record Reading(boolean met, String text) {}
 
-    private record Period(Scope scope, String subject, Duration window) {}
+    private record Period(Map<Dimension, String> where, Duration window) {}
 
     private record Cached(Figures figures, Instant until) {}
 
@@ -69,6 +69,13 @@ public final class AlertSignals {
                 when.threshold().percent()
                         ? relative(rule, AlertSignals::errorPercent, "% errors")
                         : reading(when, (double) figures(when, when.window()).failures(), " errors");
+            case CLIENT_ERRORS -> {
+                long count = figures(when, when.window(), Map.of(Dimension.OUTCOME, "forwarded"))
+                        .clientErrors();
+                yield when.threshold().percent()
+                        ? relative(rule, all -> 100.0 * count / Math.max(1, all.requests()), "% with 4xx")
+                        : reading(when, (double) count, " errors with 4xx");
+            }
             case P50 -> relative(rule, Figures::p50Millis, " ms");
             case P90 -> relative(rule, Figures::p90Millis, " ms");
             case P95 -> relative(rule, Figures::p95Millis, " ms");
@@ -116,14 +123,19 @@ public final class AlertSignals {
                 : reading(rule.when(), value.applyAsDouble(figures), unit + " (" + figures.requests() + " requests)");
     }
 
-    /** Long windows cost more and change slowly, so they are read less often. */
     private Figures figures(Condition when, Duration window) {
+        return figures(when, window, Map.of());
+    }
+
+    /** Long windows cost more and change slowly, so they are read less often. */
+    private Figures figures(Condition when, Duration window, Map<Dimension, String> filter) {
+        Map<Dimension, String> where = new HashMap<>(filter);
+        if (when.scope() != Scope.ALL) {
+            where.put(Dimension.valueOf(when.scope().name()), when.subject());
+        }
         Instant now = clock.instant();
         cache.values().removeIf(cached -> !now.isBefore(cached.until()));
-        return cache.computeIfAbsent(new Period(when.scope(), when.subject(), window), period -> {
-                    Map<Dimension, String> where = period.scope() == Scope.ALL
-                            ? Map.of()
-                            : Map.of(Dimension.valueOf(period.scope().name()), period.subject());
+        return cache.computeIfAbsent(new Period(where, window), period -> {
                     ClusterUsage.Query query = new ClusterUsage.Query(
                             now.minus(period.window()), now, ClusterUsage.Selection.of(where), Optional.empty(), false);
                     return new Cached(

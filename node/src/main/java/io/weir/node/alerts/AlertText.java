@@ -40,6 +40,7 @@ final class AlertText {
         return switch (when.signal()) {
             case REQUESTS -> above ? "has too much traffic" : "has too little traffic";
             case ERRORS, BURN -> above ? "is failing" : other;
+            case CLIENT_ERRORS -> above ? "is rejecting requests" : other;
             case P50, P90, P95, P99 -> above ? "is slow" : other;
             case LIMITED -> above ? "denies requests" : other;
             case UNHEALTHY -> above ? "has unhealthy endpoints" : other;
@@ -91,7 +92,7 @@ final class AlertText {
                             case EXPIRY -> "certificates";
                             case P50, P90, P95, P99 -> "usage?sort=p99";
                             case REQUESTS -> "usage";
-                            case ERRORS, BURN, BUDGET -> "errors";
+                            case ERRORS, CLIENT_ERRORS, BURN, BUDGET -> "errors";
                         };
                 };
         return new AlertsReport.Subject(EnumNames.of(when.scope()), name, "#/" + page);

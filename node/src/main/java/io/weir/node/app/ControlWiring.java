@@ -127,7 +127,10 @@ final class ControlWiring {
         this.calls = calls;
         limits = ClusterLimits.start(
                 system, InstantSource.system(), () -> new OldQuotas(system, InstantSource.system()));
+        snapshots.onRemoval(limits::retain);
+        snapshots.onRemoval(telemetry::retain);
         concurrency = new ClusterConcurrency(system);
+        snapshots.onRemoval(concurrency.limits()::retain);
         sessions = ClusterSessions.start(system, calls, snapshots, settings.dataDir());
         revocations = ClusterRevocations.start(system);
         ClusterLog log = ClusterLog.get(system);

@@ -31,6 +31,7 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.SystemdNotifier;
 import io.weir.node.dataplane.loop.IoTransport;
@@ -66,11 +67,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -88,6 +91,8 @@ final class WeirNode implements RejoinLoop.Node {
 
     private static final Duration FILE_POLL_INTERVAL = Duration.ofSeconds(5);
 
+    private static final Duration FORGET_AFTER = Duration.ofSeconds(1);
+    private static final Duration FORGET_AGAIN_AFTER = Duration.ofSeconds(10);
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
     /** Returned by {@link #run} when the node may rejoin. */
     static final int REMOVED_BY_OTHERS = 3;
@@ -441,6 +446,7 @@ final class WeirNode implements RejoinLoop.Node {
                 snapshots,
                 own.system().dispatchers().lookup(DispatcherSelector.blocking()));
         watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
+        forgetRemoved(own, control.consumers);
         own.beforeLeaving("drain", () -> {
             control.endWaiting();
             control.cache.caches().leave();
@@ -511,6 +517,16 @@ final class WeirNode implements RejoinLoop.Node {
     private void watchFiles(Membership own, String name, Duration interval, BooleanSupplier poll) {
         OnDemandTask watching = Periodic.onDemandBlocking(own.system(), name, interval, poll);
         snapshots.onActivate(snapshot -> watching.wake());
+    }
+
+    private void forgetRemoved(Membership own, StoredConsumers stored) {
+        AtomicReference<OnDemandTask> task = new AtomicReference<>();
+        task.set(Periodic.onDemandBlocking(own.system(), "removed-names", FORGET_AFTER, () -> {
+            snapshots.forgetRemoved(
+                    stored::has, () -> Objects.requireNonNull(task.get()).wakeAfter(FORGET_AGAIN_AFTER));
+            return false;
+        }));
+        snapshots.onEndpoints(snapshot -> Objects.requireNonNull(task.get()).wake());
     }
 
     private static void warnIfUnverified(Upstream upstream) {

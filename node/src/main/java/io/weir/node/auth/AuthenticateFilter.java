@@ -40,6 +40,9 @@ public final class AuthenticateFilter implements Filter {
     private static final Problem STRANGER = Problem.of(403, "forbidden", "Access denied")
             .withDetail("This login does not match any consumer of the gateway.");
 
+    private static final Problem OUTSIDE_GROUPS = Problem.of(403, "forbidden", "Access denied")
+            .withDetail("The consumer is in none of the groups that this route accepts.");
+
     private final Authenticator[] authenticators;
     private final LoginEndpoints[] logins;
     /** These always strip credentials, even if the policy forwards them. */
@@ -56,6 +59,7 @@ public final class AuthenticateFilter implements Filter {
     private final StalenessGuard freshness;
     private final FailedLoginLimiter guesses;
     private final String wanted;
+    private final @Nullable ConsumerScope scope;
 
     private AuthenticateFilter(
             List<Authenticator> authenticators,
@@ -63,7 +67,9 @@ public final class AuthenticateFilter implements Filter {
             CredentialRequirement need,
             IdentityHeaderTemplates forwarded,
             Revocations revocations,
-            FailedLoginLimiter guesses) {
+            FailedLoginLimiter guesses,
+            @Nullable ConsumerScope scope) {
+        this.scope = scope;
         this.guesses = guesses;
         this.authenticators = authenticators.toArray(Authenticator[]::new);
         this.logins = authenticators.stream()
@@ -103,7 +109,14 @@ public final class AuthenticateFilter implements Filter {
                     strippers);
         }
         IdentityHeaderTemplates forwarded = new IdentityHeaderTemplates(policy.forward());
-        return new AuthenticateFilter(authenticators, strippers, need, forwarded, ports.revocations(), guesses);
+        return new AuthenticateFilter(
+                authenticators,
+                strippers,
+                need,
+                forwarded,
+                ports.revocations(),
+                guesses,
+                policy.consumerGroups().isEmpty() ? null : new ConsumerScope(policy.consumerGroups(), consumers));
     }
 
     private static CredentialRequirement need(
@@ -226,19 +239,22 @@ public final class AuthenticateFilter implements Filter {
                 found.add(known.identity());
             }
         });
-        if (!found.isEmpty()) {
-            admit(exchange, found.size() == 1 ? found.get(0) : merged(found));
-        }
-        return Outcome.CONTINUE;
+        return found.isEmpty() ? Outcome.CONTINUE : admit(exchange, found.size() == 1 ? found.get(0) : merged(found));
     }
 
-    private void admit(FilterContext exchange, Identity identity) {
+    private Outcome admit(FilterContext exchange, Identity claimed) {
+        Identity identity = scope == null ? claimed : scope.confine(claimed);
+        if (identity == null) {
+            exchange.log().denialReason(DenialReason.UNKNOWN_CONSUMER);
+            return exchange.deny(OUTSIDE_GROUPS);
+        }
         exchange.identify(identity);
         exchange.request().addLines(identity.requestLines());
         byte[] lines = forwarded.lines(identity);
         if (lines.length > 0) {
             exchange.request().addLines(lines);
         }
+        return Outcome.CONTINUE;
     }
 
     @Override
@@ -263,8 +279,7 @@ public final class AuthenticateFilter implements Filter {
         for (Authenticator authenticator : authenticators) {
             authenticator.strip(exchange);
         }
-        admit(exchange, identity);
-        return Outcome.CONTINUE;
+        return admit(exchange, identity);
     }
 
     private Outcome reject(FilterContext exchange, CredentialRequirement needed, Result[] results, State[] standings) {

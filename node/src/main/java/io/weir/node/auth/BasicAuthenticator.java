@@ -14,6 +14,7 @@ import io.weir.node.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.auth.decide.BasicCredentials;
 import io.weir.node.auth.decide.Passwords;
 import io.weir.node.consumers.UniqueValue;
+import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.StagingException;
@@ -40,12 +41,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * HTTP Basic authentication (RFC 7617). Passwords are checked on workers unless the result is cached. Unknown users are
  * checked against another user's hash to equalize timing.
  */
 final class BasicAuthenticator implements Authenticator {
+    private static final Logger LOG = LoggerFactory.getLogger(BasicAuthenticator.class);
+    private static final LogThrottle WARNINGS = new LogThrottle();
     private static final Problem OVERLOADED =
             Problem.of(503, "overloaded", "Too many passwords are waiting to be checked");
     private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
@@ -131,7 +136,7 @@ final class BasicAuthenticator implements Authenticator {
             String hashText =
                     line.substring(name.length()).replaceFirst("^:", "").strip();
             name = Unicode.normalize(name);
-            PasswordHash hash = PasswordHash.parse(hashText).orElse(null);
+            PasswordHash hash = PasswordHash.ofFile(hashText).orElse(null);
             if (name.isEmpty() || hash == null) {
                 throw new StagingException(file + ", line " + number
                         + ": is not a user name with a supported hash (expected a line of htpasswd -B)");
@@ -142,6 +147,11 @@ final class BasicAuthenticator implements Authenticator {
                 throw new StagingException(
                         file + ", line " + number + ": the user \"" + name + "\" has a password already");
             }
+        }
+        if (text.contains(":$apr1$") && WARNINGS.tryAcquire()) {
+            LOG.warn(
+                    "{} has apr1 hashes, from which passwords are quickly guessed; replace them with those of htpasswd -B",
+                    file);
         }
     }
 

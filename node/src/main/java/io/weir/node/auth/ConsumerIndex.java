@@ -115,13 +115,7 @@ public final class ConsumerIndex {
 
     private Compiled compile(Consumer consumer) {
         ConsumerPlan plan = ConsumerPlan.of(consumer);
-        Identity identity = new Identity(
-                plan,
-                API_KEY,
-                Set.of(),
-                Map.of(),
-                IdentityHeaders.lines(plan),
-                revocations.lifetime(Revocations.Kind.CONSUMER, plan.name()));
+        Identity identity = configured(plan, API_KEY);
         return new Compiled(
                 consumer,
                 plan,
@@ -168,7 +162,7 @@ public final class ConsumerIndex {
     /** Of a stored consumer. It ends when the consumer is disabled or loses the credential. */
     Identity identity(Consumer consumer, String method, UniqueValue credential) {
         ConsumerPlan plan = ConsumerPlan.of(consumer);
-        CredentialLifetime lifetime = new WhileStored(plan.name(), credential);
+        CredentialLifetime lifetime = new WhileStored(stored, revocations, plan.name(), credential);
         return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), lifetime);
     }
 
@@ -179,19 +173,14 @@ public final class ConsumerIndex {
     /** Until the consumer is revoked, or, if it is stored, disabled or deleted. */
     CredentialLifetime lifetime(ConsumerPlan consumer) {
         return consumer.declared() && stored.has(consumer.name())
-                ? new WhileStored(consumer.name(), null)
+                ? new WhileStored(stored, revocations, consumer.name(), null)
                 : revocations.lifetime(Revocations.Kind.CONSUMER, consumer.name());
     }
 
-    private final class WhileStored implements CredentialLifetime {
-        private final String name;
-        private final @Nullable UniqueValue credential;
-
-        WhileStored(String name, @Nullable UniqueValue credential) {
-            this.name = name;
-            this.credential = credential;
-        }
-
+    /** Does not refer to the index, since a stream may keep it for many revisions. */
+    private record WhileStored(
+            StoredConsumers stored, Revocations revocations, String name, @Nullable UniqueValue credential)
+            implements CredentialLifetime {
         @Override
         public boolean isRevoked() {
             return revocations.isRevoked(Revocations.Kind.CONSUMER, name)
@@ -251,13 +240,17 @@ public final class ConsumerIndex {
         if (compiled == null) {
             throw new IllegalArgumentException("there is no consumer \"" + name + "\"");
         }
+        return configured(compiled.plan, method);
+    }
+
+    private Identity configured(ConsumerPlan plan, String method) {
         return new Identity(
-                compiled.plan,
+                plan,
                 method,
                 Set.of(),
                 Map.of(),
-                IdentityHeaders.lines(compiled.plan),
-                revocations.lifetime(Revocations.Kind.CONSUMER, name));
+                IdentityHeaders.lines(plan),
+                revocations.lifetime(Revocations.Kind.CONSUMER, plan.name()));
     }
 
     /** Whether a stored consumer has the name of this identity. */

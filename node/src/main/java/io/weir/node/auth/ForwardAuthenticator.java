@@ -15,14 +15,14 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.HeaderValueEncoder;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,8 @@ final class ForwardAuthenticator implements Authenticator {
         this.calls = parts.ports().providers().calls(policy.trust());
         this.consumers = parts.consumers();
         this.question = new AuthRequestBuilder(policy.requestFields(), policy.sendsOriginalUrl());
-        this.usesAuthorization = policy.requestFields().stream().anyMatch("Authorization"::equalsIgnoreCase);
+        this.usesAuthorization = policy.requestFields().stream()
+                .anyMatch(name -> name.equalsIgnoreCase("Authorization") || name.equals(Credential.ForwardAuth.ALL));
         this.stripping = parts.stripping();
         this.identityHeaders =
                 policy.responseFields().stream().map(HeaderName::loose).toArray(HeaderName[]::new);
@@ -85,7 +86,8 @@ final class ForwardAuthenticator implements Authenticator {
                                     new byte[0],
                                     policy.timeout(),
                                     MAX_BYTES,
-                                    List.of()));
+                                    List.of(),
+                                    policy.verifies()));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e); // the workers are overloaded
         }
@@ -144,6 +146,7 @@ final class ForwardAuthenticator implements Authenticator {
         if (!lines.isEmpty()) {
             exchange.request().addLines(lines.toString().getBytes(StandardCharsets.US_ASCII));
         }
+        pass(exchange, reply, policy.clientFields());
         String consumer = policy.consumerField().map(name -> first(reply, name)).orElse("");
         return consumer.isEmpty() ? Result.NOBODY : new Result.ValidCredential(identity(consumer));
     }
@@ -154,22 +157,28 @@ final class ForwardAuthenticator implements Authenticator {
 
     /** Keeps the server's cookies, which may end a session or begin a login. */
     private static void redirect(FilterContext exchange, HttpCalls.Reply reply, String login) {
-        reply.fields().getOrDefault("set-cookie", List.of()).forEach(value -> exchange.response()
-                .addHeader("Set-Cookie", value));
+        pass(exchange, reply, List.of("Set-Cookie"));
+        RequestHead head = exchange.head();
+        String uri = RequestUrl.withQuery(head.text(head.pathStart(), head.pathEnd()), head);
         exchange.response()
                 .addHeader(
                         "Location",
-                        login.replace(Credential.ForwardAuth.URL, RequestUrl.escaped(RequestUrl.whole(exchange))));
+                        login.replace(Credential.ForwardAuth.URL, RequestUrl.escaped(RequestUrl.whole(exchange)))
+                                .replace(Credential.ForwardAuth.URI, RequestUrl.escaped(uri)));
         exchange.response().addHeader("Cache-Control", "no-store");
         exchange.response().send(302, "", new byte[0]);
     }
 
-    private static void relay(FilterContext exchange, HttpCalls.Reply reply) {
-        for (String name : PASSED_ON) {
+    private static void pass(FilterContext exchange, HttpCalls.Reply reply, List<String> names) {
+        for (String name : names) {
             for (String value : reply.fields().getOrDefault(lower(name), List.of())) {
                 exchange.response().addHeader(name, value);
             }
         }
+    }
+
+    private static void relay(FilterContext exchange, HttpCalls.Reply reply) {
+        pass(exchange, reply, PASSED_ON);
         String type = first(reply, "Content-Type");
         exchange.response().send(reply.status(), type == null ? "text/plain" : type, reply.body());
     }
@@ -185,28 +194,38 @@ final class ForwardAuthenticator implements Authenticator {
 
     /** Builds the request to the auth server. Immutable. */
     private static final class AuthRequestBuilder {
-        private static final HeaderName COOKIE = HeaderName.of("cookie");
+        /** The gateway sets or removes these, so the server gets what the backend would get. */
+        private static final Pattern OWN = Pattern.compile(
+                "cookie|forwarded|client-cert(-chain)?|x-consumer-(name|groups|plan)|x-real-ip|ssl-client-.*");
+
+        /** These are about the body or the connection, or would be taken for another header. */
+        private static final Pattern NOT_COPIED = Pattern.compile(
+                "connection|content-length|expect|http2-settings|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade|accept-encoding|.*[^a-z0-9-].*");
 
         private final List<String> copied;
-        private final HeaderName[] names;
+        private final boolean copiesAll;
         private final boolean sendsOriginalUrl;
 
-        /** @param copied request headers sent unchanged */
         AuthRequestBuilder(List<String> copied, boolean sendsOriginalUrl) {
             this.sendsOriginalUrl = sendsOriginalUrl;
-            this.copied = copied;
-            this.names = copied.stream().map(HeaderName::of).toArray(HeaderName[]::new);
+            this.copiesAll = copied.contains(Credential.ForwardAuth.ALL);
+            this.copied = copiesAll ? List.of("Authorization") : copied;
         }
 
         Map<String, String> fields(FilterContext exchange) {
             RequestHead head = exchange.head();
-            Map<String, String> fields = new LinkedHashMap<>();
-            for (int i = 0; i < names.length; i++) {
-                String value = names[i].equals(COOKIE)
-                        ? Objects.requireNonNullElse(exchange.request().header(COOKIE), "") // without the gateway's own
-                        : values(head, names[i]);
-                if (!value.isEmpty()) {
-                    fields.put(copied.get(i), value);
+            Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            if (copiesAll) {
+                fields.putAll(CoreContext.of(exchange).headers());
+                fields.keySet().removeIf(NOT_COPIED.asMatchPredicate());
+            }
+            for (String name : copied) {
+                HeaderName header = HeaderName.of(name);
+                String value = OWN.matcher(header.toString()).matches()
+                        ? exchange.request().header(header)
+                        : head.joined(header, ", ");
+                if (value != null && !value.isEmpty()) {
+                    fields.put(name, value);
                 }
             }
             // Set last, so that client headers cannot override them.
@@ -219,9 +238,9 @@ final class ForwardAuthenticator implements Authenticator {
             fields.put("X-Forwarded-Proto", exchange.isSecure() ? "https" : "http");
             fields.put("X-Forwarded-For", IpAddress.text(head.clientAddress()));
             if (sendsOriginalUrl) {
-                fields.keySet()
-                        .removeIf(name ->
-                                name.equalsIgnoreCase("X-Original-URL") || name.equalsIgnoreCase("X-Original-Method"));
+                fields.put("X-Original-URI", RequestUrl.withQuery(path, head));
+                fields.put("X-Auth-Request-Redirect", RequestUrl.withQuery(path, head));
+                fields.put("X-Real-IP", IpAddress.text(head.clientAddress()));
                 fields.put(
                         "X-Original-URL",
                         RequestUrl.scheme(exchange) + "://" + RequestUrl.authority(head)
@@ -229,10 +248,6 @@ final class ForwardAuthenticator implements Authenticator {
                 fields.put("X-Original-Method", head.methodText());
             }
             return fields;
-        }
-
-        private static String values(RequestHead head, HeaderName name) {
-            return Objects.requireNonNullElse(head.joined(name, ", "), "");
         }
     }
 }

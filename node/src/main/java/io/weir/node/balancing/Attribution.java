@@ -2,8 +2,11 @@ package io.weir.node.balancing;
 
 import io.weir.config.model.Upstream.Balance;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.InUse;
 import io.weir.node.state.UpstreamPlan;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +25,16 @@ public final class Attribution {
     /** The latest successes by path and by client. A key replaces another with the same index. */
     private final @Nullable Success[] successes = new Success[SUCCESSES];
 
-    private @Nullable History[] histories = new History[0];
+    private final IdentityHashMap<EndpointStatus, History> histories = new IdentityHashMap<>();
 
     private static final class Success {
         long key;
-        int slot;
+
+        /** The identity hash of its status, which is not kept in memory for this. */
+        int endpoint;
+
         long at;
-        /** The last time at an endpoint other than {@link #slot}. */
+        /** The last time at an endpoint other than {@link #endpoint}. */
         long elsewhereAt;
     }
 
@@ -65,29 +71,24 @@ public final class Attribution {
         boolean clientsDiffer;
     }
 
-    public void forget(int slot) {
-        if (slot < histories.length) {
-            histories[slot] = null;
-        }
+    public void retain(InUse inUse) {
+        histories.keySet().removeIf(status -> !inUse.has(status));
     }
 
-    private History history(int slot, long now) {
-        if (slot >= histories.length) {
-            histories = Arrays.copyOf(histories, 2 * slot + 16);
-        }
-        History known = histories[slot];
+    private History history(EndpointStatus status, long now) {
+        History known = histories.get(status);
         if (known == null) {
             known = new History();
             known.badAt = now - MEMORY_NANOS;
             known.endedAt = now - MEMORY_NANOS;
-            histories[slot] = known;
+            histories.put(status, known);
         }
         return known;
     }
 
     /** Ends the endpoint's run of failures. */
-    public void responded(int slot, long now) {
-        History history = history(slot, now);
+    public void responded(EndpointStatus status, long now) {
+        History history = history(status, now);
         history.run = 0;
         history.endedAt = now;
         // Subnormal numbers are slow.
@@ -95,15 +96,15 @@ public final class Attribution {
     }
 
     /** Records a good response. While nothing fails, a sample of them is enough. */
-    public void served(int slot, long path, long client, long now) {
-        History history = history(slot, now);
+    public void served(EndpointStatus status, long path, long client, long now) {
+        History history = history(status, now);
         history.servedPath.add(path);
         history.servedClient.add(client);
-        remember(path, slot, now);
-        remember(client, slot, now);
+        remember(path, status, now);
+        remember(client, status, now);
     }
 
-    private void remember(long key, int slot, long now) {
+    private void remember(long key, EndpointStatus status, long now) {
         int index = (int) key & (SUCCESSES - 1);
         Success last = successes[index];
         if (last == null) {
@@ -113,30 +114,32 @@ public final class Attribution {
         }
         if (last.key != key) {
             last.elsewhereAt = now - 2 * MEMORY_NANOS;
-        } else if (last.slot != slot) {
+        } else if (last.endpoint != status.hashCode()) {
             last.elsewhereAt = last.at;
         }
         last.key = key;
-        last.slot = slot;
+        last.endpoint = status.hashCode();
         last.at = now;
     }
 
-    private boolean servedElsewhere(long key, int slot, long since) {
+    private boolean servedElsewhere(long key, EndpointStatus status, long since) {
         Success last = successes[(int) key & (SUCCESSES - 1)];
-        return last != null && last.key == key && (last.slot == slot ? last.elsewhereAt : last.at) - since >= 0;
+        return last != null
+                && last.key == key
+                && (last.endpoint == status.hashCode() ? last.elsewhereAt : last.at) - since >= 0;
     }
 
     /** Whether one error or slow response counts against the endpoint. */
-    public boolean blames(int slot, long path, long client, long now) {
-        History history = history(slot, now);
+    public boolean blames(EndpointStatus status, long path, long client, long now) {
+        History history = history(status, now);
         long since = now - MEMORY_NANOS;
         boolean first = history.badAt - since <= 0;
         if (first) {
             history.badPath.votes = 0;
             history.badClient.votes = 0;
         }
-        boolean byPath = (first || history.badPath.is(path)) && !servedElsewhere(path, slot, since);
-        boolean byClient = (first || history.badClient.is(client)) && !servedElsewhere(client, slot, since);
+        boolean byPath = (first || history.badPath.is(path)) && !servedElsewhere(path, status, since);
+        boolean byClient = (first || history.badClient.is(client)) && !servedElsewhere(client, status, since);
         history.badAt = now;
         history.badPath.add(path);
         history.badClient.add(client);
@@ -150,8 +153,8 @@ public final class Attribution {
      */
     public boolean ejects(
             UpstreamPlan upstream, EndpointPlan endpoint, boolean unreachable, long path, long client, long now) {
-        int slot = endpoint.status().slot();
-        History history = history(slot, now);
+        EndpointStatus status = endpoint.status();
+        History history = history(status, now);
         history.endedAt = now;
         history.failureRate += (1 - history.failureRate) * SAMPLE_WEIGHT;
         if (history.run++ == 0) {
@@ -167,9 +170,11 @@ public final class Attribution {
         // Many APIs have one path only. It works in general if most good responses were for it.
         boolean ejects = max > 0
                 && history.run >= max
-                && (history.pathsDiffer || history.servedPath.is(path) || servedElsewhere(path, slot, history.runStart))
+                && (history.pathsDiffer
+                        || history.servedPath.is(path)
+                        || servedElsewhere(path, status, history.runStart))
                 && (history.clientsDiffer
-                        || servedElsewhere(client, slot, history.runStart)
+                        || servedElsewhere(client, status, history.runStart)
                         || failsOver(upstream, endpoint, history, client))
                 && Math.pow(bestOtherRate(upstream, endpoint, history.runStart, now), history.run) < MAX_CHANCE;
         if (ejects) {
@@ -186,7 +191,7 @@ public final class Attribution {
     }
 
     private static boolean isStandby(UpstreamPlan upstream, EndpointPlan endpoint, EndpointPlan other) {
-        return other.status().slot() != endpoint.status().slot()
+        return !other.status().equals(endpoint.status())
                 && (upstream.model().balance().kind() == Balance.Kind.FIRST
                         || other.origin().priority() > endpoint.origin().priority());
     }
@@ -196,9 +201,9 @@ public final class Attribution {
 
         double best = Double.MAX_VALUE;
         for (EndpointPlan other : upstream.endpoints()) {
-            History history = history(other.status().slot(), now);
+            History history = history(other.status(), now);
             boolean standby = isStandby(upstream, endpoint, other);
-            if (other.status().slot() != endpoint.status().slot() && (standby || history.endedAt - since >= 0)) {
+            if (!other.status().equals(endpoint.status()) && (standby || history.endedAt - since >= 0)) {
                 // The average lags behind an outage that has just begun.
                 best = Math.min(best, history.run > 0 ? Math.max(0.5, history.failureRate) : history.failureRate);
             }

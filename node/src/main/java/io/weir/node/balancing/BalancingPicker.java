@@ -12,7 +12,10 @@ import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.value.Cookies;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Picks by session affinity, then by the upstream's balancer. Confined to one event loop; never blocks. */
@@ -91,11 +94,50 @@ public final class BalancingPicker implements Balancer.Request {
             return kept;
         }
         EndpointPlan chosen = endpoints[index];
-        if (cookie != null) {
-            String value = signer.sign(upstream.name(), chosen.id());
-            exchange.setSessionCookie(cookie.header(value, exchange.isSecure()));
-        }
+        beginSession(upstream, chosen, exchange);
         return chosen;
+    }
+
+    /** Sets the cookie for this endpoint, if the upstream has session cookies. */
+    public void beginSession(UpstreamPlan upstream, EndpointPlan endpoint, CoreContext exchange) {
+        if (upstream.model().sticky().orElse(null) instanceof Sticky.Cookie cookie) {
+            exchange.setSessionCookie(cookie.header(signer.sign(upstream.name(), endpoint.id()), exchange.isSecure()));
+        }
+    }
+
+    public boolean hasCookieOf(UpstreamPlan upstream, CoreContext exchange) {
+        return upstream.model().sticky().orElse(null) instanceof Sticky.Cookie cookie
+                && cookieSession(upstream, cookie, exchange) != null;
+    }
+
+    /** The endpoints that may take a waiting request now; only one if a session or a key binds it. */
+    public List<EndpointPlan> candidates(
+            UpstreamPlan upstream,
+            EndpointPlan picked,
+            CoreContext exchange,
+            LoopLoad loopLoad,
+            long excludedMask,
+            int random) {
+        EndpointPlan[] all = upstream.endpoints();
+        boolean panic = Eligibility.panic(upstream);
+        String session = upstream.model().sticky().orElse(null) instanceof Sticky.Cookie cookie
+                ? cookieSession(upstream, cookie, exchange)
+                : exchange.stuckTo();
+        EndpointPlan kept = session == null ? null : Eligibility.ofSession(all, session, excludedMask, panic);
+        if (kept != null && (panic || !kept.status().movesSessions())) {
+            return List.of(kept);
+        }
+        int[] available = new int[all.length];
+        Eligibility.weigh(all, excludedMask, panic, "", available);
+        boolean hashes = upstream.model().balance().key().isPresent();
+        List<EndpointPlan> found = IntStream.range(0, all.length)
+                .filter(i -> available[i] > 0 && (!hashes || all[i].status().equals(picked.status())))
+                .mapToObj(i -> all[i])
+                .toList();
+        return found.isEmpty()
+                ? Stream.ofNullable(pick(upstream, exchange, loopLoad, excludedMask, random))
+                        .toList()
+                : found;
     }
 
     /**
@@ -179,5 +221,13 @@ public final class BalancingPicker implements Balancer.Request {
             turns[upstream.id()] = state;
         }
         return state;
+    }
+
+    /** False if the request has a session cookie for another endpoint. */
+    public boolean keepsSession(UpstreamPlan upstream, EndpointPlan endpoint, CoreContext exchange) {
+        String session = upstream.model().sticky().orElse(null) instanceof Sticky.Cookie cookie
+                ? cookieSession(upstream, cookie, exchange)
+                : null;
+        return session == null || endpoint.isCalled(session);
     }
 }

@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,7 +21,7 @@ public final class ClusterMembers implements ClusterView {
     private final CutOffNodes cutOff;
 
     /** Kept up to date by {@link MembersLog}. */
-    public final Map<String, Instant> lost = new ConcurrentHashMap<>();
+    public final LostNodes lost = new LostNodes();
 
     /** Gets each member that is removed without having left, core or edge. */
     public volatile BiConsumer<String, Instant> onRemoved = (name, time) -> {};
@@ -72,7 +71,7 @@ public final class ClusterMembers implements ClusterView {
 
     @Override
     public boolean forget(String name) {
-        boolean wasLost = lost.remove(name) != null;
+        boolean wasLost = lost.forget(name);
         return cutOff.forget(name) || wasLost;
     }
 
@@ -88,7 +87,7 @@ public final class ClusterMembers implements ClusterView {
 
     @Override
     public Map<String, Instant> lost() {
-        return Map.copyOf(lost);
+        return lost.at(Instant.now());
     }
 
     @Override
@@ -105,7 +104,7 @@ public final class ClusterMembers implements ClusterView {
     public static final class MembersLog {
         private final String self;
         private final ClusterView cluster;
-        private final Map<String, Instant> lost;
+        private final LostNodes lost;
         private final Consumer<String> info;
         private final Consumer<String> warn;
         private Map<String, ClusterView.Node> known = Map.of();
@@ -116,7 +115,7 @@ public final class ClusterMembers implements ClusterView {
         public MembersLog(
                 String self,
                 ClusterView cluster,
-                Map<String, Instant> lost,
+                LostNodes lost,
                 Consumer<String> info,
                 Consumer<String> warn,
                 BiConsumer<String, Instant> onRemoved) {
@@ -145,7 +144,7 @@ public final class ClusterMembers implements ClusterView {
                     gone(member);
                 }
             });
-            now.values().forEach(member -> lost.remove(member.name()));
+            now.values().forEach(member -> lost.forget(member.name()));
             known = now;
             checkMajority();
         }
@@ -154,11 +153,8 @@ public final class ClusterMembers implements ClusterView {
             if (before == null || member.core() && !before.core()) {
                 info.accept(
                         describe(member) + (before == null ? " has joined the cluster" : " has become a core node"));
-                if (member.core() && !lost.containsKey(member.name())) {
-                    // A replacement may have another name. The lost node then is listed as a voter that is away.
-                    lost.entrySet().stream()
-                            .min(Map.Entry.comparingByValue())
-                            .ifPresent(oldest -> lost.remove(oldest.getKey()));
+                if (member.core()) {
+                    lost.onNewCore(member.name());
                 }
             } else if (before.reachable() && !member.reachable()) {
                 warn.accept(describe(member) + " cannot be reached");
@@ -174,9 +170,7 @@ public final class ClusterMembers implements ClusterView {
             } else {
                 warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");
                 onRemoved.accept(member.name(), Instant.now());
-                if (member.core()) {
-                    lost.put(member.name(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
-                }
+                lost.add(member.name(), member.core(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
             }
         }
 

@@ -7,6 +7,7 @@ import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotRequest;
 import io.weir.node.concurrency.decide.SlotRequest.Verdict;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.UpstreamAdmission;
 import io.weir.node.state.decide.Slot;
@@ -14,6 +15,7 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.Problem;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -36,6 +38,7 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     private final Map<String, Limit> plans;
     private final KeyReader[] keys;
     private final Problem problem;
+    private @Nullable EndpointSlots endpoints;
 
     /**
      * @param policy the name for logs; null for an upstream
@@ -53,7 +56,13 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     public static ConcurrencyFilter of(Upstream upstream, ConcurrencyLimits limits) {
         GateTable table = limits.table(ConcurrencyLimits.UPSTREAM + upstream.name());
         Limit limit = new Limit(null, table, upstream.limits().concurrency().orElse(null));
-        return new ConcurrencyFilter(limit, Map.of(), new KeyReader[0], BUSY);
+        ConcurrencyFilter filter = new ConcurrencyFilter(limit, Map.of(), new KeyReader[0], BUSY);
+        filter.endpoints = upstream.limits()
+                .endpointConcurrency()
+                .map(terms -> new OfEndpoints(
+                        new Limit(null, limits.table(ConcurrencyLimits.ENDPOINT + upstream.name()), terms), terms))
+                .orElse(null);
+        return filter;
     }
 
     /** @param routeKey the value for the {@code route} key */
@@ -106,8 +115,16 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
             exchange.log().deniedBy(limit.policy());
         }
         exchange.response().addHeader("Retry-After", "1");
-        exchange.resume(exchange.deny(
-                verdict == Verdict.TIMED_OUT ? problem.withDetail("The request has waited too long.") : problem));
+        exchange.resume(exchange.deny(verdict == Verdict.TIMED_OUT ? late(problem) : problem));
+    }
+
+    private static Problem late(Problem problem) {
+        return problem.withDetail("The request has waited too long.");
+    }
+
+    @Override
+    public @Nullable EndpointSlots endpoints() {
+        return endpoints;
     }
 
     @Override
@@ -158,6 +175,43 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
         ConsumerPlan consumer = exchange.consumer();
         byte[] bytes = consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
         return Rendezvous.hash(bytes, 0, bytes.length);
+    }
+
+    /** One key for each endpoint. */
+    private record OfEndpoints(Limit limit, Concurrency terms) implements EndpointSlots {
+        @Override
+        public @Nullable Slot tryAcquire(EndpointPlan endpoint) {
+            return limit.table().tryAcquire(Rendezvous.hash(endpoint.id()), terms, System.nanoTime());
+        }
+
+        @Override
+        public boolean isFull(EndpointPlan endpoint) {
+            return limit.table().isFull(Rendezvous.hash(endpoint.id()));
+        }
+
+        @Override
+        public Slot await(
+                EndpointPlan endpoint, @Nullable CoreContext exchange, Executor loop, Consumer<Admission> then) {
+            return new Waiting(
+                            limit,
+                            Rendezvous.hash(endpoint.id()),
+                            exchange == null ? Importance.LOW : exchange.importance(),
+                            exchange == null ? 0 : client(exchange),
+                            loop,
+                            verdict -> then.accept(Admission.valueOf(verdict.name())))
+                    .enqueue();
+        }
+
+        @Override
+        public Duration maxWait() {
+            return terms.maxWait();
+        }
+
+        @Override
+        public Problem reject(Admission reason) {
+            limit.table().countRejection();
+            return reason == Admission.TIMED_OUT ? late(BUSY) : BUSY;
+        }
     }
 
     private static final class Waiting extends SlotRequest {

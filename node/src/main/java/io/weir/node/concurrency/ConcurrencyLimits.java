@@ -4,12 +4,14 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotInbox;
+import io.weir.node.state.InUse;
 import java.util.Map;
 
 /** The tables of this node's limits, by name. One exists while a revision, a request or a hold refers to it. Thread-safe. */
 public final class ConcurrencyLimits {
     static final String UPSTREAM = "upstream/";
     static final String POLICY = "policy/";
+    static final String ENDPOINT = "endpoint/";
 
     final SlotInbox inbox;
     private final Cache<String, GateTable> tables =
@@ -20,12 +22,27 @@ public final class ConcurrencyLimits {
         inbox = new SlotInbox(wake);
     }
 
-    /** @param name begins with {@link #UPSTREAM} or {@link #POLICY} */
+    /** @param name begins with {@link #UPSTREAM}, {@link #ENDPOINT} or {@link #POLICY} */
     GateTable table(String name) {
-        return tables.get(name, absent -> new GateTable(name, inbox));
+        return tables.get(name, absent -> new GateTable(name, inbox, name.startsWith(ENDPOINT)));
     }
 
     Map<String, GateTable> tables() {
         return tables.asMap();
+    }
+
+    /** The tables of what was removed leave the reports now, and the heap when nothing refers to them. */
+    public void retain(InUse inUse) {
+        tables.asMap().forEach((name, table) -> {
+            String own = name.substring(name.indexOf('/') + 1);
+            if (table.wasUsed() && !(name.startsWith(POLICY) ? inUse.hasPolicy(own) : inUse.hasUpstream(own))) {
+                GateTable.Counts counts = table.counts();
+                if (counts.active() + counts.queued() + counts.held() == 0) {
+                    table.setUnused();
+                } else {
+                    inUse.callAgain();
+                }
+            }
+        });
     }
 }

@@ -91,6 +91,13 @@ public final class ConcurrencyResource implements AdminExtension {
             if (upstream.limits().concurrency().isPresent() || limit.heldUntil() != null || limit.held() > 0) {
                 limits.add(limit);
             }
+            if (upstream.limits().endpointConcurrency().isPresent()) {
+                limits.add(limit(
+                        ConcurrencyLimits.ENDPOINT + upstream.name(),
+                        upstream.limits().endpointConcurrency(),
+                        Optional.empty(),
+                        nodes));
+            }
         }
         for (var any : document.policies()) {
             if (any instanceof Concurrency.PerKey policy) {

@@ -332,6 +332,7 @@ public final class ConfigChanges {
             if (!after.equals(before.rolledBack())) {
                 PartAccess.check(caller, before, after, index);
                 PartAccess.checkRecipients(caller, base.document(), document);
+                PartScope.check(caller, before, after, index, document);
             }
             PartAccess.check(caller, base.document(), document);
         }

@@ -101,13 +101,16 @@ public final class DataPlane implements EndpointObservations, Probes {
         traffic.forEach(one -> sockets.onScarcity(one.pools()::closeSomeIdle));
         fronts = new ListenerTlsManager(tls);
         listeners = new ListenerSet(traffic, settings.portOffset, fronts);
-        snapshots.onActivate(next -> traffic.forEach(DataPlane::releaseOldRevisions));
+        snapshots.onActivate(next -> onEachLoop(LoopExchanges::releaseOldRevisions));
+        snapshots.onRemoval(inUse -> onEachLoop(one -> one.retain(inUse)));
     }
 
-    private static void releaseOldRevisions(LoopExchanges traffic) {
-        EventLoop events = traffic.loop().events();
-        if (!events.isShuttingDown()) {
-            events.execute(traffic::releaseOldRevisions);
+    private void onEachLoop(Consumer<LoopExchanges> task) {
+        for (LoopExchanges one : traffic) {
+            EventLoop events = one.loop().events();
+            if (!events.isShuttingDown()) {
+                events.execute(() -> task.accept(one));
+            }
         }
     }
 

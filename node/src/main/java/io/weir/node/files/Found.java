@@ -7,7 +7,7 @@ import java.nio.channels.SeekableByteChannel;
 /** What a path leads to. */
 sealed interface Found {
     /** A small file, or one that was compressed. Shared by requests. */
-    record InMemory(FileHead head, FileCache.Content content, String version) implements Found {}
+    record InMemory(FileHead head, FileCache.Content content, String version, String digest) implements Found {}
 
     /** For one request, which must close it. */
     record Open(FileHead head, SeekableByteChannel channel) implements Found {}

@@ -32,10 +32,13 @@ final class RootFolder {
             return attributes.lastModifiedTime().toMillis();
         }
 
-        /** Equal for the same content. */
-        String version() {
+        /** Equal for the same content. A program can restore the time of modification, but not that of the last change. */
+        String version() throws IOException {
+            Object changed = path.getFileSystem().supportedFileAttributeViews().contains("unix")
+                    ? Files.getAttribute(path, "unix:ctime", LinkOption.NOFOLLOW_LINKS)
+                    : "";
             return path.toUri() + " " + attributes.fileKey() + " " + attributes.lastModifiedTime() + " "
-                    + attributes.size();
+                    + attributes.size() + " " + changed;
         }
     }
 

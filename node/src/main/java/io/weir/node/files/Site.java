@@ -170,8 +170,9 @@ final class Site {
         if (small != null) {
             return small;
         }
+        String digest = FileDigests.of(folder, file);
         SeekableByteChannel channel = folder.open(file);
-        return new Found.Open(head(description, channel.size(), file), channel);
+        return new Found.Open(head(description, channel.size(), digest, file), channel);
     }
 
     /** Reuses the content of an unchanged file. Null if there is no memory for it. */
@@ -185,22 +186,26 @@ final class Site {
         String version = file.version() + " " + description.coding();
         FileCache.Entry known = FileCache.get(key);
         FileCache.Content content;
+        String digest;
         if (known != null
                 && known.found() instanceof Found.InMemory same
                 && same.version().equals(version)
                 && same.content().retain()) {
             content = same.content();
+            digest = same.digest();
         } else if (FileCache.hasRoom()) {
             try (InputStream in = Channels.newInputStream(folder.open(file))) {
-                content = new FileCache.Content(coder.apply(in.readNBytes(MAX_COMPRESSED)));
+                byte[] bytes = coder.apply(in.readNBytes(MAX_COMPRESSED));
+                digest = FileDigests.of(bytes);
+                content = new FileCache.Content(bytes);
             }
         } else {
             return null;
         }
-        return new Found.InMemory(head(description, content.length(), file), content, version);
+        return new Found.InMemory(head(description, content.length(), digest, file), content, version, digest);
     }
 
-    private static FileHead head(FileHead.Description description, long length, RootFolder.Entry file) {
-        return new FileHead(description, length, file.modifiedMillis(), System.currentTimeMillis() / 1000);
+    private static FileHead head(FileHead.Description description, long length, String digest, RootFolder.Entry file) {
+        return new FileHead(description, length, digest, file.modifiedMillis(), System.currentTimeMillis() / 1000);
     }
 }

@@ -10,12 +10,14 @@ import io.weir.protocol.http.value.MediaType;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Reads a cost from a JSON response or from the data of its events, and passes each part on at once. */
 final class BodyCost implements ResponseTranslation {
     private static final byte[] DATA = Octets.ascii("data:");
 
-    private final JsonNumberScanner[] scanners;
+    private final Policy.Cost cost;
+    private final JsonNumberScanner scanner;
     private final LongConsumer onCost;
     private boolean events;
 
@@ -25,8 +27,11 @@ final class BodyCost implements ResponseTranslation {
     private byte previous;
 
     /** @param onCost gets the whole cost so far, before the client sees the part that states it */
-    BodyCost(List<String> pointers, LongConsumer onCost) {
-        scanners = pointers.stream().map(JsonNumberScanner::new).toArray(JsonNumberScanner[]::new);
+    BodyCost(Policy.Cost cost, LongConsumer onCost) {
+        this.cost = cost;
+        scanner = new JsonNumberScanner(
+                Stream.concat(cost.responseJson().stream().flatMap(List::stream), cost.totals().stream())
+                        .toList());
         this.onCost = onCost;
     }
 
@@ -48,14 +53,14 @@ final class BodyCost implements ResponseTranslation {
             if (events) {
                 takeInEvents(next);
             } else {
-                take(next);
+                scanner.take(next);
             }
         }
         double sum = 0;
-        for (JsonNumberScanner scanner : scanners) {
-            sum += scanner.highest();
+        for (List<String> alternatives : cost.responseJson()) {
+            sum += scanner.highest(alternatives);
         }
-        onCost.accept((long) Math.min(Policy.Cost.MAX, Math.ceil(sum)));
+        onCost.accept((long) Math.min(Policy.Cost.MAX, Math.ceil(Math.max(sum, scanner.highest(cost.totals())))));
         to.body(data);
     }
 
@@ -63,25 +68,17 @@ final class BodyCost implements ResponseTranslation {
     private void takeInEvents(byte next) {
         if (next == '\r' || next == '\n') {
             if (prefix == DATA.length) {
-                take(next);
+                scanner.take(next);
             } else if (prefix == 0 && !(previous == '\r' && next == '\n')) {
-                for (JsonNumberScanner scanner : scanners) {
-                    scanner.restart();
-                }
+                scanner.restart();
             }
             prefix = 0;
         } else if (prefix == DATA.length) {
-            take(next);
+            scanner.take(next);
         } else if (prefix >= 0) {
             prefix = next == DATA[prefix] ? prefix + 1 : -1;
         }
         previous = next;
-    }
-
-    private void take(byte next) {
-        for (JsonNumberScanner scanner : scanners) {
-            scanner.take(next);
-        }
     }
 
     @Override

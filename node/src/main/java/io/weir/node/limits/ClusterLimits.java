@@ -12,6 +12,7 @@ import io.weir.node.limits.decide.NodeCounts;
 import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.quotas.ClusterQuotas;
 import io.weir.node.quotas.FormerQuotas;
+import io.weir.node.state.InUse;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
@@ -154,6 +155,10 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     public void shadowDenied(String policy) {
         LongAdder known = shadowDenials.get(policy);
         (known != null ? known : shadowDenials.computeIfAbsent(policy, name -> new LongAdder())).increment();
+    }
+
+    public void retain(InUse inUse) {
+        shadowDenials.keySet().removeIf(policy -> !inUse.hasPolicy(policy));
     }
 
     Map<String, Long> shadowDenials() {

@@ -200,7 +200,7 @@ public final class RateLimitFilter implements Filter {
             if (header != null) {
                 CoreContext.of(exchange).onUpstreamHead(head -> onCost(cost(head, header)));
             } else if (!terms.cost.isFixed()) {
-                CoreContext.of(exchange).meterResponse(() -> new BodyCost(terms.cost.responseJson(), this::onCost));
+                CoreContext.of(exchange).meterResponse(() -> new BodyCost(terms.cost, this::onCost));
             }
         }
 

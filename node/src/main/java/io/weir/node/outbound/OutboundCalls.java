@@ -2,6 +2,7 @@ package io.weir.node.outbound;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.TlsContexts;
 import java.io.ByteArrayOutputStream;
@@ -35,15 +36,18 @@ public final class OutboundCalls implements HttpCalls {
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final int MAX_CLIENTS = 64;
 
-    private final Cache<List<X509Certificate>, HttpClient> clients =
+    private final Cache<Trust, HttpClient> clients =
             Caffeine.newBuilder().maximumSize(MAX_CLIENTS).build();
+
+    private record Trust(List<X509Certificate> authorities, boolean verifies) {}
 
     @Override
     public CompletionStage<Reply> send(Call call) {
-        HttpClient known = clients.getIfPresent(call.trust());
+        Trust trust = new Trust(call.trust(), call.verifies());
+        HttpClient known = clients.getIfPresent(trust);
         // Creating a client is too slow for an event loop.
         return known == null
-                ? CompletableFuture.supplyAsync(() -> client(call.trust())).thenCompose(made -> send(made, call))
+                ? CompletableFuture.supplyAsync(() -> client(trust)).thenCompose(made -> send(made, call))
                 : send(known, call);
     }
 
@@ -87,25 +91,29 @@ public final class OutboundCalls implements HttpCalls {
         return fields;
     }
 
-    private HttpClient client(List<X509Certificate> trust) {
+    private HttpClient client(Trust trust) {
         return clients.get(trust, OutboundCalls::newClient);
     }
 
-    private static HttpClient newClient(List<X509Certificate> trust) {
+    private static HttpClient newClient(Trust trust) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .connectTimeout(CONNECT)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .version(HttpClient.Version.HTTP_2);
-        if (!trust.isEmpty()) {
+        if (!trust.authorities.isEmpty() || !trust.verifies) {
             builder.sslContext(trusting(trust));
         }
         return builder.build();
     }
 
     /** A TLS context that trusts only the given certificates. */
-    private static SSLContext trusting(List<X509Certificate> trust) {
+    private static SSLContext trusting(Trust trust) {
         try {
-            return TlsContexts.of(null, TlsContexts.trusting(trust, TrustManagerFactory.getDefaultAlgorithm()));
+            return TlsContexts.of(
+                    null,
+                    trust.verifies
+                            ? TlsContexts.trusting(trust.authorities, TrustManagerFactory.getDefaultAlgorithm())
+                            : InsecureTrustManagerFactory.INSTANCE.getTrustManagers());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("the trusted certificates cannot be used", e);
         }

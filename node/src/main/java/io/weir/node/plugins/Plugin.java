@@ -5,6 +5,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.PolicyKind;
+import io.weir.node.state.CoreContext;
 import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
@@ -160,7 +161,7 @@ final class Plugin implements PolicyModule {
         }
     }
 
-    private final class Measured implements Filter {
+    private final class Measured implements Filter, CoreContext.PluginCall {
         private final Filter filter;
 
         Measured(Filter filter) {
@@ -171,11 +172,17 @@ final class Plugin implements PolicyModule {
         public Outcome onRequest(FilterContext exchange) {
             long start = System.nanoTime();
             LoopWatch.onCall(exchange.loop(), start);
+            CoreContext.of(exchange).enterPlugin(this);
+            Outcome outcome = null;
             try {
-                return Objects.requireNonNull(filter.onRequest(exchange), "no outcome");
+                outcome = Objects.requireNonNull(filter.onRequest(exchange), "no outcome");
+                return outcome;
             } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
                 return failed(exchange, e);
             } finally {
+                if (outcome != Outcome.WAIT) {
+                    CoreContext.of(exchange).enterPlugin(null);
+                }
                 calls.increment();
                 nanos.add(System.nanoTime() - start);
             }
@@ -197,7 +204,19 @@ final class Plugin implements PolicyModule {
             return filter.phase();
         }
 
-        private Outcome failed(FilterContext exchange, Throwable cause) {
+        @Override
+        public void timedOut(FilterContext exchange) {
+            failures.increment();
+            if (log.tryAcquire()) {
+                LOG.error(
+                        "the plugin {} has not resumed a request of the route {} in time",
+                        name,
+                        exchange.route().name());
+            }
+        }
+
+        @Override
+        public Outcome failed(FilterContext exchange, Throwable cause) {
             failures.increment();
             if (log.tryAcquire()) {
                 LOG.error(

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Rewrites the upstream request's method, path, query and headers, and the response's status and headers. Request
@@ -135,6 +136,10 @@ public final class RewriteFilter implements Filter {
         private final HeaderName[] dropped;
         private final HeaderName[] set;
         private final HeaderName[] old;
+
+        /** Many backends read X_User as X-User. */
+        private final List<HeaderName> lookalikes;
+
         private final HeaderName[] renamed;
         private final String[] newNames;
         private final CompiledEdits filled;
@@ -142,6 +147,9 @@ public final class RewriteFilter implements Filter {
         HeaderRewrites(TemplateEdits edits) {
             dropped = edits.remove().stream().map(HeaderName::of).toArray(HeaderName[]::new);
             set = edits.set().keySet().stream().map(HeaderName::of).toArray(HeaderName[]::new);
+            lookalikes = Stream.concat(edits.remove().stream(), edits.set().keySet().stream())
+                    .map(HeaderName::loose)
+                    .toList();
             old = edits.rename().keySet().stream().map(HeaderName::of).toArray(HeaderName[]::new);
             newNames = edits.rename().values().toArray(String[]::new);
             renamed = edits.rename().values().stream().map(HeaderName::of).toArray(HeaderName[]::new);
@@ -170,7 +178,7 @@ public final class RewriteFilter implements Filter {
             }
             gone.addAll(List.of(set));
             filled.fill(exchange, (name, value) -> append(lines, name, value));
-            return new Prepared(gone, lines.toString().getBytes(StandardCharsets.ISO_8859_1));
+            return new Prepared(gone, lookalikes, lines.toString().getBytes(StandardCharsets.ISO_8859_1));
         }
 
         private static void append(StringBuilder lines, String name, String value) {
@@ -178,9 +186,10 @@ public final class RewriteFilter implements Filter {
         }
 
         /** The resolved edits for one request. */
-        record Prepared(List<HeaderName> gone, byte[] lines) {
+        record Prepared(List<HeaderName> gone, List<HeaderName> lookalikes, byte[] lines) {
             void apply(FilterContext exchange) {
                 gone.forEach(exchange.request()::removeHeader);
+                lookalikes.forEach(exchange.request()::removeClientHeader);
                 if (lines.length > 0) {
                     exchange.request().addLines(lines);
                 }

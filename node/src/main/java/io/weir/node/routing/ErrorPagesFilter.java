@@ -8,7 +8,6 @@ import io.weir.node.rewrite.ResponseHeaders;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Routing.ErrorPage;
 import io.weir.policy.api.ConfigFiles;
-import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.HeaderName;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The error pages of a route, followed by those of the request's listener. The exchange asks it for the gateway's own errors;
  * as a filter it replaces the error bodies of backends where a page is set to. Immutable.
  */
-final class ErrorPagesFilter implements Filter {
+final class ErrorPagesFilter implements Routing.ErrorPages {
     private static final HeaderName ACCEPT = HeaderName.of("accept");
     private static final List<String> PROBLEM_TYPES = List.of("application/problem+json", "application/json");
     private static final Pattern ANY_TYPE = Pattern.compile("\\*/\\*[^,]*");

@@ -13,6 +13,7 @@ import io.weir.config.model.Route.Match;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.auth.AuthenticationState;
+import io.weir.node.auth.token.Sessions;
 import io.weir.node.protection.CorsFilter;
 import io.weir.node.protection.decide.Preflight;
 import io.weir.node.routing.decide.GuardedRoute;
@@ -518,6 +519,32 @@ final class RouteCompiler {
         @Override
         public List<HeaderName> headers() {
             return headers;
+        }
+
+        @Override
+        public RoutePlan branchOfSession(RoutePlan drawn, Sessions client) {
+            SplitPlan split = split(drawn.id());
+            if (split == null || !(drawn.action() instanceof Action.Forward) || hasSession(drawn, client)) {
+                return drawn;
+            }
+            for (int branch = split.first; branch < split.end(); branch++) {
+                if (hasSession(plans[branch], client)) {
+                    return plans[branch];
+                }
+            }
+            return drawn;
+        }
+
+        private static boolean hasSession(RoutePlan branch, Sessions client) {
+            UpstreamPlan[] upstreams = branch.targets().upstreams();
+            return upstreams.length > 0 && client.hasCookieOf(upstreams[0]);
+        }
+
+        @Override
+        public Set<String> names() {
+            return Stream.concat(Stream.of(plans), Stream.of(ambiguousPath))
+                    .map(RoutePlan::name)
+                    .collect(Collectors.toSet());
         }
 
         private @Nullable RoutePlan find(RequestHead head, RouteMatch match) {

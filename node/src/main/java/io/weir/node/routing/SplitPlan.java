@@ -61,6 +61,11 @@ final class SplitPlan {
         return all;
     }
 
+    /** After the number of its last plan. */
+    int end() {
+        return first + cumulative.length;
+    }
+
     /** The number of a plan. {@code random} is uniformly drawn from all ints. */
     int draw(int random) {
         return first + WeightedTargets.draw(cumulative, random);

@@ -2,12 +2,15 @@ package io.weir.node.sessions;
 
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.balancing.Eligibility;
+import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.KeyReader;
+import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -50,8 +53,71 @@ public final class StickyFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext context) {
         CoreContext exchange = CoreContext.of(context);
+        return exchange.targets().upstreams().length > 1 && !hasCachedSession(exchange)
+                ? findUpstream(exchange, 0)
+                : findEndpoint(exchange);
+    }
+
+    /** Chooses the upstream of a split at which this node knows the session. */
+    private boolean hasCachedSession(CoreContext exchange) {
+        WeightedTargets split = exchange.targets();
+        for (int i = 0; i < split.upstreams().length; i++) {
+            UpstreamPlan upstream = split.upstreams()[i];
+            String key = split.hasWeight(i) ? sessionKey(exchange, upstream) : null;
+            String cached = key == null ? null : sessionService.cached(upstream.name(), key);
+            if (cached != null && !cached.equals(SessionTable.ELSEWHERE)) {
+                exchange.sendTo(upstream);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Asks the owners, from this upstream of a split on, which one has the session. */
+    private Outcome findUpstream(CoreContext exchange, int from) {
+        WeightedTargets split = exchange.targets();
+        for (int i = from; i < split.upstreams().length; i++) {
+            UpstreamPlan upstream = split.upstreams()[i];
+            String key = sessionKey(exchange, upstream);
+            String cached = key == null ? null : sessionService.cached(upstream.name(), key);
+            if (key != null && !SessionTable.ELSEWHERE.equals(cached)) {
+                boolean hasWeight = split.hasWeight(i);
+                int index = i;
+                // A session at an upstream without weight ends, or the client would go back when the weight returns.
+                sessionService.assign(upstream.name(), key, SessionTable.ELSEWHERE, null, exchange.loop(), found -> {
+                    boolean isHere = !found.equals(SessionTable.ELSEWHERE);
+                    if (isHere && hasWeight) {
+                        exchange.sendTo(upstream);
+                    }
+                    if (isHere && !hasWeight) {
+                        sessionService.assign(
+                                upstream.name(),
+                                key,
+                                SessionTable.ELSEWHERE,
+                                found,
+                                exchange.loop(),
+                                ended -> exchange.resume(findUpstream(exchange, index + 1)));
+                    } else {
+                        exchange.resume(isHere ? findEndpoint(exchange) : findUpstream(exchange, index + 1));
+                    }
+                });
+                return Outcome.WAIT;
+            }
+        }
+        // By the key, so that first requests on several nodes at once agree.
+        for (int i = 0; split.key() == null && i < split.upstreams().length; i++) {
+            String key = sessionKey(exchange, split.upstreams()[i]);
+            if (key != null) {
+                exchange.sendTo(split.pickByKey(Rendezvous.hash(key)));
+                break;
+            }
+        }
+        return findEndpoint(exchange);
+    }
+
+    private Outcome findEndpoint(CoreContext exchange) {
         UpstreamPlan upstream = exchange.upstream();
-        String key = sessionKey(exchange);
+        String key = sessionKey(exchange, exchange.upstream());
         SessionLearner.IssuedKey issued = issuedKeys.get(learned(upstream));
         if (issued != null) {
             new SessionLearner(sessionService, exchange, issued, key).watch();
@@ -75,8 +141,8 @@ public final class StickyFilter implements Filter {
         return Outcome.WAIT;
     }
 
-    private @Nullable String sessionKey(CoreContext exchange) {
-        Sticky.Learned learned = learned(exchange.upstream());
+    private @Nullable String sessionKey(CoreContext exchange, UpstreamPlan upstream) {
+        Sticky.Learned learned = learned(upstream);
         KeyReader reader = learned == null ? null : readers.get(learned);
         return reader == null ? null : text(reader, exchange);
     }
@@ -84,10 +150,11 @@ public final class StickyFilter implements Filter {
     @Override
     public Outcome explain(FilterContext context, Consumer<String> note) {
         CoreContext exchange = CoreContext.of(context);
-        String key = sessionKey(exchange);
+        hasCachedSession(exchange);
+        String key = sessionKey(exchange, exchange.upstream());
         String cached =
                 key == null ? null : sessionService.cached(exchange.upstream().name(), key);
-        if (cached != null) {
+        if (cached != null && !cached.equals(SessionTable.ELSEWHERE)) {
             exchange.stickTo(cached);
             note.accept("the sticky session is at " + cached);
         } else if (key != null) {

@@ -6,12 +6,16 @@ import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.state.decide.Slot;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -94,4 +98,44 @@ public interface CoreContext extends FilterContext {
 
     /** Sets how the URLs in the backend's response headers are mapped back, in place of the route's way; null keeps them. */
     void mapLocations(@Nullable LocationRewriter rewriter);
+
+    /** The request's headers as the filters have left them so far, by their names in lower case. Without {@code Host}. */
+    default Map<String, String> headers() {
+        return Map.of();
+    }
+
+    /** As in the access log, such as {@code h2}. */
+    default String protocol() {
+        return "http/1.1";
+    }
+
+    /**
+     * As {@link RequestBody#collect}, but of a gRPC stream only the first message, since its client may wait for a reply.
+     *
+     * @param then gets what has been read, also at once
+     */
+    default Filter.Outcome readFirstMessage(int maxBytes, Function<byte[], Filter.Outcome> then) {
+        Filter.Outcome collected =
+                body().collect(maxBytes, () -> resume(then.apply(Objects.requireNonNull(body().bytes()))));
+        return collected == Filter.Outcome.CONTINUE ? then.apply(Objects.requireNonNull(body().bytes())) : collected;
+    }
+
+    /** The upstreams among which {@link #upstream} chooses. */
+    default RoutePlan.WeightedTargets targets() {
+        return RoutePlan.WeightedTargets.NONE;
+    }
+
+    /** Replaces the choice of {@link #upstream} by another of {@link #targets}. */
+    default void sendTo(UpstreamPlan upstream) {}
+
+    /** Names the plugin whose filter runs or is awaited; null ends that. */
+    default void enterPlugin(@Nullable PluginCall call) {}
+
+    /** Reports what goes wrong while a request waits for a plugin. */
+    interface PluginCall {
+        /** Denies the request. */
+        Filter.Outcome failed(FilterContext exchange, Throwable cause);
+
+        void timedOut(FilterContext exchange);
+    }
 }

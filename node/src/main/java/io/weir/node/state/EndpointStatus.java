@@ -19,7 +19,7 @@ public final class EndpointStatus {
 
     private final String upstream;
     private final String endpoint;
-    private final int slot;
+
     private volatile boolean usable = true;
     private volatile boolean hasPassed;
     private volatile boolean draining;
@@ -36,10 +36,9 @@ public final class EndpointStatus {
 
     private record SlowStart(long startNanos, long durationNanos) {}
 
-    EndpointStatus(String upstream, String endpoint, int slot) {
+    EndpointStatus(String upstream, String endpoint) {
         this.upstream = upstream;
         this.endpoint = endpoint;
-        this.slot = slot;
     }
 
     public String upstream() {
@@ -48,11 +47,6 @@ public final class EndpointStatus {
 
     public String endpoint() {
         return endpoint;
-    }
-
-    /** Dense, node-local, never reused while the process lives: index into per-loop arrays. */
-    public int slot() {
-        return slot;
     }
 
     /** Whether the cluster considers it healthy and not ejected. */
@@ -172,14 +166,13 @@ public final class EndpointStatus {
         reasons = value;
     }
 
-    /** All endpoints this node has ever known, by upstream and endpoint. Thread-safe; never on the request path. */
+    /** The endpoints that this node knows, by upstream and endpoint. Thread-safe; never on the request path. */
     public static final class EndpointStatuses {
         private static final int MIN_SWEEP = 1024;
 
         /** Weak, because the addresses of pods come and go without end. Plans hold the statuses that are in use. */
         private final Map<String, WeakReference<EndpointStatus>> byName = new HashMap<>();
 
-        private int slots;
         private int sweepAt = MIN_SWEEP;
 
         public synchronized EndpointStatus of(String upstream, String endpoint) {
@@ -187,7 +180,7 @@ public final class EndpointStatus {
             WeakReference<EndpointStatus> known = byName.get(name);
             EndpointStatus status = known == null ? null : known.get();
             if (status == null) {
-                status = new EndpointStatus(upstream, endpoint, slots++);
+                status = new EndpointStatus(upstream, endpoint);
                 byName.put(name, new WeakReference<>(status));
             }
             if (byName.size() >= sweepAt) {

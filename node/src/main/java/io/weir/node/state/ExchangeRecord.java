@@ -168,6 +168,7 @@ public class ExchangeRecord implements FilterContext.Log {
 
     /** Resets the values that are not set at the end of every exchange. */
     public void clear() {
+        routingHeaders = List.of();
         route = null;
         formerRoute = null;
         apiKey = null;

@@ -18,6 +18,7 @@ public interface HttpCalls {
      * @param timeout for the whole call
      * @param maxBytes the response size limit
      * @param trust the only trusted CAs; empty for the system's
+     * @param verifies false accepts any certificate
      */
     record Call(
             String method,
@@ -26,14 +27,26 @@ public interface HttpCalls {
             byte[] body,
             Duration timeout,
             int maxBytes,
-            List<X509Certificate> trust) {
+            List<X509Certificate> trust,
+            boolean verifies) {
+        public Call(
+                String method,
+                URI uri,
+                Map<String, String> fields,
+                byte[] body,
+                Duration timeout,
+                int maxBytes,
+                List<X509Certificate> trust) {
+            this(method, uri, fields, body, timeout, maxBytes, trust, true);
+        }
+
         public Call {
             fields = Map.copyOf(fields);
             trust = List.copyOf(trust);
         }
 
         public Call withFields(Map<String, String> others) {
-            return new Call(method, uri, others, body, timeout, maxBytes, trust);
+            return new Call(method, uri, others, body, timeout, maxBytes, trust, verifies);
         }
 
         public static Call get(URI uri, Duration timeout, int maxBytes, List<X509Certificate> trust) {

@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerPlan(String member, UpstreamPlan upstream, EndpointPlan endpoint, String token)
         implements PeerDirectory.CachePeer {
-    private static final String NAME = "weir-peers";
+    /** The upstream of all peers. */
+    public static final String NAME = "weir-peers";
 
     /** Short, because peers are nearby and a slow one can be skipped. */
     private static final UpstreamTimeouts TIMEOUTS =
             new UpstreamTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ZERO);
 
-    private static final UpstreamLimits LIMITS = new UpstreamLimits(512, 1024, Optional.empty());
+    private static final UpstreamLimits LIMITS = new UpstreamLimits(512, 1024, Optional.empty(), Optional.empty());
 
     /** @param tls null: in plain text */
     public static PeerPlan of(

@@ -7,12 +7,14 @@ import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.hash.Rendezvous;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +73,12 @@ public record RoutePlan(
                 otherSecrets);
     }
 
+    /** For a request that has passed the filters. They may refer to most of their revision, such as all its consumers. */
+    public RoutePlan decided() {
+        return with(
+                Stream.of(filters).filter(Routing.ErrorPages.class::isInstance).toArray(Filter[]::new), secrets);
+    }
+
     @Override
     public long maxResponseNanos() {
         long max = 0;
@@ -104,6 +112,20 @@ public record RoutePlan(
                     targets.stream()
                             .mapToLong(target -> Rendezvous.hash(target.upstream()))
                             .toArray());
+        }
+
+        public boolean hasWeight(int index) {
+            return cumulative[index] > (index == 0 ? 0 : cumulative[index - 1]);
+        }
+
+        /** Of a split, the upstream with weight whose session cookie the client has. */
+        public @Nullable UpstreamPlan ofSession(Routing.Sessions client) {
+            for (int i = 0; upstreams.length > 1 && i < upstreams.length; i++) {
+                if (hasWeight(i) && client.hasCookieOf(upstreams[i])) {
+                    return upstreams[i];
+                }
+            }
+            return null;
         }
 
         /** By the request's key, or at random if it has none. */

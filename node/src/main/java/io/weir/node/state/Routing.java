@@ -1,11 +1,13 @@
 package io.weir.node.state;
 
+import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the plan for a request: the compiled route table and error pages. Thread-safe. */
@@ -34,6 +36,25 @@ public interface Routing {
     default List<HeaderName> headers() {
         return List.of();
     }
+
+    /** The branch of the same split whose upstream has the client's session, or else {@code drawn}. */
+    default RoutePlan branchOfSession(RoutePlan drawn, Sessions client) {
+        return drawn;
+    }
+
+    /** The sessions that a request belongs to. */
+    interface Sessions {
+        /** Whether it has a valid session cookie of this upstream. */
+        boolean hasCookieOf(UpstreamPlan upstream);
+    }
+
+    /** The names of all plans. */
+    default Set<String> names() {
+        return Set.of();
+    }
+
+    /** Marks the filter that {@link #errorPage} looks for, which a request needs after the filters have run. */
+    interface ErrorPages extends Filter {}
 
     record ErrorPage(String type, byte[] body) {}
 }

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 public final class Snapshots {
     private final List<Consumer<Snapshot>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Snapshot>> endpointListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<InUse>> removalListeners = new CopyOnWriteArrayList<>();
     private final StalenessGuard freshness = new StalenessGuard();
     private final MaintenanceService.Switches maintenance;
     private volatile Snapshot current = Snapshot.EMPTY;
@@ -37,6 +38,26 @@ public final class Snapshots {
     public void onActivate(Consumer<Snapshot> listener) {
         listeners.add(listener);
         listener.accept(current);
+    }
+
+    /**
+     * {@code listener} drops what it keeps for names that are no longer in use. It is called soon after revisions and endpoints have
+     * changed, once for several changes, on a thread that may block. It gets what is left, and not what was removed, since a request of
+     * an old revision may have added a name again.
+     */
+    public void onRemoval(Consumer<InUse> listener) {
+        removalListeners.add(listener);
+    }
+
+    /**
+     * Calls the listeners of {@link #onRemoval}.
+     *
+     * @param stored whether a consumer of this name is stored
+     * @param again see {@link InUse#callAgain}
+     */
+    public void forgetRemoved(Predicate<String> stored, Runnable again) {
+        InUse inUse = new InUse(current, stored, again);
+        removalListeners.forEach(listener -> listener.accept(inUse));
     }
 
     /** They override the configuration and outlast its revisions. */

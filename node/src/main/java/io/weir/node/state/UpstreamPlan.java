@@ -93,7 +93,7 @@ public final class UpstreamPlan {
     public long bit(EndpointPlan endpoint) {
         EndpointPlan[] all = endpoints;
         for (int i = 0; i < all.length; i++) {
-            if (all[i].status().slot() == endpoint.status().slot()) {
+            if (all[i].status().equals(endpoint.status())) {
                 return 1L << i;
             }
         }

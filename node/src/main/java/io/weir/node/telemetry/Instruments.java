@@ -4,18 +4,20 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.weir.node.telemetry.Measure.LatencyBuckets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import kamon.metric.Counter;
+import java.util.function.Function;
 import kamon.metric.DynamicRange;
-import kamon.metric.Gauge;
 import kamon.metric.Histogram;
+import kamon.metric.Instrument;
 import kamon.metric.MeasurementUnit;
 import kamon.metric.MetricRegistry;
+import kamon.metric.MetricSnapshot;
 import kamon.metric.PeriodSnapshot;
 import kamon.prometheus.PrometheusSettings;
 import kamon.prometheus.ScrapeDataBuilder;
@@ -23,11 +25,12 @@ import kamon.tag.Tag;
 import kamon.tag.TagSet;
 import kamon.util.Clock;
 import scala.Option;
+import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * A node's Kamon instruments and their Prometheus output. A private registry avoids the global one's threads, agent and
- * banner, and separates nodes in one JVM. As thread-safe as Kamon.
+ * The metrics of one scrape, and their Prometheus output by Kamon. Each scrape begins empty, so a series that nothing reports takes no
+ * memory. Values with the same name and labels are added up. Not thread-safe.
  */
 final class Instruments {
     /** Stands for a quote in labels until the output is built: Kamon escapes backslashes, but not quotes. */
@@ -42,56 +45,118 @@ final class Instruments {
     /** The upper bounds of the exported histogram buckets, in seconds. */
     static final List<Double> BOUNDS = List.copyOf(SETTINGS.getDoubleList("kamon.prometheus.buckets.time-buckets"));
 
-    final Exemplars exemplars = new Exemplars();
-    private final MetricRegistry counts = new MetricRegistry(SETTINGS, new Clock.Anchored());
-    private final MetricRegistry gauges = new MetricRegistry(SETTINGS, new Clock.Anchored());
-    private final PrometheusSettings.Generic form =
+    private static final PrometheusSettings.Generic FORM =
             PrometheusSettings.readSettings(SETTINGS.getConfig("kamon.prometheus"));
 
-    Counter counter(Metric metric, TagSet tags) {
-        return counter(metric.id, metric.help, metric.unit).withTags(tags);
+    final Exemplars exemplars = new Exemplars();
+    private final Map<Family, Map<TagSet, Long>> counters = new LinkedHashMap<>();
+    private final Map<Family, Map<TagSet, Double>> gauges = new LinkedHashMap<>();
+    private final Map<Family, Map<TagSet, long[]>> histograms = new LinkedHashMap<>();
+
+    record Family(String id, String help, MeasurementUnit unit) {
+        Family(String id, String help) {
+            this(id, help, MeasurementUnit.none());
+        }
+
+        static Family of(Metric metric) {
+            return new Family(metric.id, metric.help, metric.unit);
+        }
     }
 
-    Gauge gauge(Metric metric, TagSet tags) {
-        return gauge(metric.id, metric.help, metric.unit).withTags(tags);
+    private static <V> Map<TagSet, V> series(Map<Family, Map<TagSet, V>> all, Family family) {
+        return all.computeIfAbsent(family, absent -> new LinkedHashMap<>());
     }
 
-    /** Durations in microseconds. */
-    Histogram histogram(Metric metric, TagSet tags) {
-        return counts.histogram(
-                        metric.id,
-                        Option.apply(metric.help),
-                        Option.apply(metric.unit),
-                        Option.apply(DURATIONS),
-                        NO_UPDATES)
-                .withTags(tags);
+    void count(Metric metric, TagSet tags, long total) {
+        count(Family.of(metric), tags, total);
     }
 
-    kamon.metric.Metric.Counter counter(String id, String help, MeasurementUnit unit) {
-        return counts.counter(id, Option.apply(help), Option.apply(unit), NO_UPDATES);
+    void count(Family family, TagSet tags, long total) {
+        series(counters, family).merge(tags, total, Long::sum);
     }
 
-    kamon.metric.Metric.Gauge gauge(String id, String help, MeasurementUnit unit) {
-        return gauges.gauge(id, Option.apply(help), Option.apply(unit), NO_UPDATES);
+    void gauge(Metric metric, TagSet tags, double value) {
+        gauge(Family.of(metric), tags, value);
+    }
+
+    void gauge(Family family, TagSet tags, double value) {
+        series(gauges, family).merge(tags, value, Double::sum);
+    }
+
+    /** @param bucket of {@link LatencyBuckets} */
+    void record(Metric metric, TagSet tags, int bucket, long count) {
+        series(histograms, Family.of(metric))
+                .computeIfAbsent(tags, absent -> new long[LatencyBuckets.BUCKETS])[bucket] += count;
     }
 
     /** The cumulative counters and histograms, and the current gauges. */
-    record Reading(PeriodSnapshot counts, PeriodSnapshot gauges) {}
+    PeriodSnapshot read() {
+        Instant now = Instant.now();
+        // Private registries avoid the global one's threads, agent and banner.
+        MetricRegistry described = new MetricRegistry(SETTINGS, new Clock.Anchored());
+        MetricRegistry registry = new MetricRegistry(SETTINGS, new Clock.Anchored());
+        // One histogram of Kamon converts all series in turn, since each would take 20 KiB.
+        Histogram histogram = histogram(registry, new Family("durations", "")).withoutTags();
+        return new PeriodSnapshot(
+                now,
+                now,
+                snapshots(
+                        counters,
+                        family -> described
+                                .counter(family.id, Option.empty(), Option.apply(family.unit), NO_UPDATES)
+                                .settings(),
+                        total -> total),
+                snapshots(
+                        gauges,
+                        family -> described
+                                .gauge(family.id, Option.empty(), Option.apply(family.unit), NO_UPDATES)
+                                .settings(),
+                        value -> value),
+                snapshots(histograms, family -> histogram(described, family).settings(), buckets -> {
+                    for (int bucket = 0; bucket < buckets.length; bucket++) {
+                        if (buckets[bucket] > 0) {
+                            histogram.record(LatencyBuckets.middleMicros(bucket), buckets[bucket]);
+                        }
+                    }
+                    return registry.snapshot(true)
+                            .histograms()
+                            .head()
+                            .instruments()
+                            .head()
+                            .value();
+                }),
+                seq(List.of()),
+                seq(List.of()));
+    }
 
-    Reading read() {
-        PeriodSnapshot all = counts.snapshot(false);
-        // Resetting keeps gauge values. Kamon reports a removed series once more before dropping it.
-        gauges.snapshot(true);
-        return new Reading(all, gauges.snapshot(true));
+    /** Of durations in microseconds. */
+    private static kamon.metric.Metric.Histogram histogram(MetricRegistry registry, Family family) {
+        return registry.histogram(
+                family.id, Option.empty(), Option.apply(family.unit), Option.apply(DURATIONS), NO_UPDATES);
+    }
+
+    private static <S extends kamon.metric.Metric.Settings, V, R> Seq<MetricSnapshot<S, R>> snapshots(
+            Map<Family, Map<TagSet, V>> all, Function<Family, S> settings, Function<V, R> value) {
+        List<MetricSnapshot<S, R>> metrics = new ArrayList<>();
+        all.forEach((family, series) -> {
+            List<Instrument.Snapshot<R>> values = new ArrayList<>();
+            series.forEach((tags, known) -> values.add(new Instrument.Snapshot<>(tags, value.apply(known))));
+            metrics.add(new MetricSnapshot<>(family.id, family.help, settings.apply(family), seq(values)));
+        });
+        return seq(metrics);
+    }
+
+    private static <T> Seq<T> seq(List<T> items) {
+        return CollectionConverters.asScala(items).toSeq();
     }
 
     /** The metrics in Prometheus text format. */
     String text() {
-        Reading now = read();
-        return new ScrapeDataBuilder(form, TagSet.Empty())
-                .appendCounters(now.counts().counters())
-                .appendGauges(now.gauges().gauges())
-                .appendHistograms(now.counts().histograms())
+        PeriodSnapshot now = read();
+        return new ScrapeDataBuilder(FORM, TagSet.Empty())
+                .appendCounters(now.counters())
+                .appendGauges(now.gauges())
+                .appendHistograms(now.histograms())
                 .build()
                 .replace(QUOTE, "\\\"");
     }
@@ -116,42 +181,9 @@ final class Instruments {
         return text.replace("\"", QUOTE);
     }
 
-    /** The series of one gauge: those that are not set any more disappear. Only one thread at a time. */
-    static final class GaugeSet {
-        private final String id;
-        private final String help;
-        private final MeasurementUnit unit;
-        private Set<TagSet> shown = new HashSet<>();
-        private Set<TagSet> seen = new HashSet<>();
-
-        GaugeSet(Metric metric) {
-            this(metric.id, metric.help, metric.unit);
-        }
-
-        GaugeSet(String id, String help, MeasurementUnit unit) {
-            this.id = id;
-            this.help = help;
-            this.unit = unit;
-        }
-
-        void set(Instruments instruments, TagSet tags, double value) {
-            instruments.gauge(id, help, unit).withTags(tags).update(value);
-            seen.add(tags);
-        }
-
-        /** Removes the series not set since the previous call. */
-        void done(Instruments instruments) {
-            shown.removeAll(seen);
-            shown.forEach(
-                    tags -> instruments.gauge(id, help, unit).withTags(tags).remove());
-            shown = seen;
-            seen = new HashSet<>();
-        }
-    }
-
     /** Metrics that are sampled at scrape time. */
     interface MetricSource {
-        /** Brings the instruments up to date. Called by one thread at a time. */
+        /** Adds the current values. Called by one thread at a time. */
         void update(Instruments instruments);
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.telemetry;
 
 import io.weir.config.formation.OtlpSettings;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TcpRecord;
@@ -12,22 +13,22 @@ import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.telemetry.SeriesCounters.Series;
+import io.weir.node.telemetry.SeriesTable.Limit;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.RequestHead;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records one loop's {@link Metric}s and access log. On the hot path, counters are found by index: the route id if the
- * plan is unchanged (ids are reassigned per revision), or the endpoint slot (never reused). Others are looked up by
- * name once.
+ * Records one loop's {@link Metric}s and access log. It keeps the counters that it has found in the {@link SeriesTable}, until series
+ * are removed there.
  */
 final class LoopRecorder implements TrafficRecorder {
     private static final String NONE = "(none)";
@@ -35,13 +36,11 @@ final class LoopRecorder implements TrafficRecorder {
     /** The shared label for consumers named only by a token or certificate. */
     private static final String UNDECLARED = "(undeclared)";
 
-    /** Exceeds the number of problem types. */
-    private static final int MAX_PROBLEMS = 64;
-
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final CardinalityLimit names;
-    private final Queue<SeriesCounters> all;
+    private final int index;
+    private final SeriesTable table;
+    private int tableVersion;
     private final List<Consumer<ExchangeRecord>> observers;
     private final VersionCallerTracker callerTracker;
     private final RequestRecorder requests;
@@ -51,12 +50,12 @@ final class LoopRecorder implements TrafficRecorder {
     private @Nullable String[] plans = new String[64];
 
     private @Nullable SeriesCounters[] routes = new SeriesCounters[64];
-    private @Nullable SeriesCounters[] endpoints = new SeriesCounters[64];
-    private final Map<String, SeriesCounters> endpointsByName = new HashMap<>();
+    private final IdentityHashMap<EndpointStatus, Open> endpoints = new IdentityHashMap<>();
+    private final Map<String, Open> tunnels = new HashMap<>();
     private final Map<String, VersionCounters> versions = new HashMap<>();
     private final Map<String, Map<String, Meter>> tcp = new HashMap<>();
     private final CountersByName routesByName;
-    private final CountersByName tunnels;
+
     private final CountersByName mirrors;
     private final CountersByName consumers;
     private final CountersByName listeners;
@@ -82,55 +81,92 @@ final class LoopRecorder implements TrafficRecorder {
 
         @Override
         public void closed() {
-            tally.change(Metric.TCP_CONNECTIONS, false);
+            tally.change(Metric.TCP_CONNECTIONS, -1);
         }
     }
 
-    /**
-     * @param names limits name labels; shared by all loops
-     * @param methods limits gRPC method and GraphQL operation labels; shared
-     * @param callerTracker tracks version callers; shared
-     * @param all passes new counters to the collector; shared and thread-safe
-     */
+    /** A series with a gauge. Its open items move with it, if it gets counters of its own in place of those of {@code (other)}. */
+    private static final class Open {
+        final Metric gauge;
+        final Supplier<SeriesCounters> find;
+        SeriesCounters counters;
+        int count;
+
+        Open(Metric gauge, Supplier<SeriesCounters> find) {
+            this.gauge = gauge;
+            this.find = find;
+            counters = find.get();
+        }
+
+        void change(boolean opened) {
+            count += opened ? 1 : -1;
+            counters.change(gauge, opened ? 1 : -1);
+        }
+
+        /** Returns false if nothing is open. */
+        boolean findAgain() {
+            if (count == 0) {
+                return false;
+            }
+            SeriesCounters found = find.get();
+            if (!found.equals(counters)) {
+                counters.change(gauge, -count);
+                found.change(gauge, count);
+                counters = found;
+            }
+            return true;
+        }
+    }
+
+    /** @param index of the loop */
     LoopRecorder(
+            int index,
             RequestRecorder requests,
-            CardinalityLimit names,
-            CardinalityLimit methods,
+            SeriesTable table,
             VersionCallerTracker callerTracker,
-            Queue<SeriesCounters> all,
             AccessLog.@Nullable ForLoop log,
             List<Consumer<ExchangeRecord>> observers) {
+        this.index = index;
         this.observers = observers;
         this.requests = requests;
-        this.names = names;
+        this.table = table;
         this.callerTracker = callerTracker;
-        this.all = all;
         this.log = log;
-        routesByName = new CountersByName("route ", name -> new SeriesCounters(Series.ROUTE, name), names, all);
-        tunnels = new CountersByName("route ", name -> new SeriesCounters(Series.TUNNEL, name), names, all);
-        mirrors = new CountersByName("mirror ", name -> pair(Series.MIRROR, name, ' '), names, all);
-        consumers = new CountersByName("consumer ", name -> new SeriesCounters(Series.CONSUMER, name), names, all);
-        listeners = new CountersByName("listener ", name -> new SeriesCounters(Series.LISTENER, name), names, all);
-        calls = new CountersByName("", name -> pair(Series.GRPC_METHOD, name, '/'), methods, all);
-        operations = new CountersByName("operation ", name -> pair(Series.GRAPHQL_OPERATION, name, ' '), methods, all);
-        CardinalityLimit few = new CardinalityLimit(MAX_PROBLEMS);
-        problems = new CountersByName("", type -> new SeriesCounters(Series.PROBLEM, type), few, all);
-        CardinalityLimit own = new CardinalityLimit(Integer.MAX_VALUE); // built-in labels are few
-        denials = new CountersByName("", reason -> new SeriesCounters(Series.DENIAL, reason), own, all);
-        codings = new CountersByName("", coding -> new SeriesCounters(Series.CODING, coding), own, all);
-        undeclared = register(new SeriesCounters(Series.CONSUMER, UNDECLARED));
-        loop = register(new SeriesCounters(Series.LOOP));
+        routesByName = new CountersByName(Series.ROUTE, Limit.NAMES, "");
+        mirrors = new CountersByName(Series.MIRROR, Limit.NAMES, " ");
+        consumers = new CountersByName(Series.CONSUMER, Limit.CONSUMERS, "");
+        listeners = new CountersByName(Series.LISTENER, Limit.NAMES, "");
+        calls = new CountersByName(Series.GRPC_METHOD, Limit.METHODS, "/");
+        operations = new CountersByName(Series.GRAPHQL_OPERATION, Limit.METHODS, " ");
+        problems = new CountersByName(Series.PROBLEM, Limit.PROBLEMS, "");
+        denials = new CountersByName(Series.DENIAL, Limit.NONE, "");
+        codings = new CountersByName(Series.CODING, Limit.NONE, "");
+        undeclared = table.of(index, Series.CONSUMER, UNDECLARED);
+        loop = table.of(index, Series.LOOP);
     }
 
-    /** Splits {@code package.Service/Method} or {@code query Orders}. Without a separator the first part is empty. */
-    private static SeriesCounters pair(Series series, String name, char between) {
-        int at = name.indexOf(between);
-        return new SeriesCounters(series, name.substring(0, Math.max(0, at)), name.substring(at + 1));
+    /** Call before a lookup. */
+    private void refresh() {
+        int version = table.version();
+        if (version != tableVersion) {
+            tableVersion = version;
+            forgetCounters();
+        }
     }
 
-    private SeriesCounters register(SeriesCounters tally) {
-        all.add(tally);
-        return tally;
+    private void forgetCounters() {
+        plans = new String[64];
+        routes = new SeriesCounters[64];
+        endpoints.values().removeIf(open -> !open.findAgain());
+        tunnels.values().removeIf(open -> !open.findAgain());
+        versions.values().removeIf(VersionCounters::isRemoved);
+        tcp.clear();
+        List.of(routesByName, mirrors, consumers, listeners).forEach(counters -> counters.byName.clear());
+    }
+
+    private SeriesCounters limited(Limit limit, Series series, String... labels) {
+        SeriesCounters own = table.find(index, limit, series, labels);
+        return own == null ? table.of(index, series, series.otherLabels()) : own;
     }
 
     @Override
@@ -152,6 +188,7 @@ final class LoopRecorder implements TrafficRecorder {
     }
 
     private void count(ExchangeRecord exchange) {
+        refresh();
         RoutePlan plan = exchange.route;
         route(plan).add(exchange);
         if (exchange.hedge != null) {
@@ -197,7 +234,8 @@ final class LoopRecorder implements TrafficRecorder {
             return known;
         }
         String api = plan.api();
-        VersionCounters made = new VersionCounters(api == null ? "" : api, version, plan.name(), callerTracker, all);
+        VersionCounters made =
+                new VersionCounters(api == null ? "" : api, version, plan.name(), callerTracker, table, index);
         versions.put(plan.name(), made);
         return made;
     }
@@ -206,7 +244,7 @@ final class LoopRecorder implements TrafficRecorder {
     private static String method(ExchangeRecord exchange) {
         RequestHead head = exchange.head;
         if (head == null || exchange.endpoint == null || exchange.grpcCode == GrpcCode.UNIMPLEMENTED) {
-            return CardinalityLimit.OTHER;
+            return SeriesTable.OTHER;
         }
         String target = exchange.callTarget;
         return target == null ? head.text(head.pathStart() + 1, head.pathEnd()) : target.substring(1);
@@ -229,37 +267,51 @@ final class LoopRecorder implements TrafficRecorder {
     }
 
     private SeriesCounters learn(RoutePlan plan) {
+        SeriesCounters tally = routesByName.of(plan.name());
         int id = plan.id();
         if (id >= plans.length) {
             int length = Math.max(id + 1, plans.length * 2);
             plans = Arrays.copyOf(plans, length);
             routes = Arrays.copyOf(routes, length);
         }
-        SeriesCounters tally = routesByName.of(plan.name());
         plans[id] = plan.name();
         routes[id] = tally;
         return tally;
     }
 
     private SeriesCounters endpoint(EndpointPlan plan) {
-        int slot = plan.status().slot();
-        if (slot < endpoints.length) {
-            SeriesCounters known = endpoints[slot];
-            if (known != null) {
-                return known;
-            }
-        } else {
-            endpoints = Arrays.copyOf(endpoints, Math.max(slot + 1, endpoints.length * 2));
+        return connections(plan).counters;
+    }
+
+    private Open connections(EndpointPlan plan) {
+        refresh();
+        Open known = endpoints.get(plan.status());
+        if (known == null) {
+            String upstream = plan.upstream();
+            String id = plan.id();
+            String configured = plan.origin().name();
+            known = new Open(Metric.UPSTREAM_CONNECTIONS, () -> findEndpoint(upstream, id, configured));
+            endpoints.put(plan.status(), known);
         }
-        String configured = plan.origin().name();
-        boolean byAddress = !configured.equals(plan.id()) && names.admitsAddress(plan.upstream() + '/' + plan.id());
-        boolean own = byAddress || names.admits("endpoint " + plan.upstream() + '/' + configured);
-        String upstream = own ? plan.upstream() : CardinalityLimit.OTHER;
-        String endpoint = byAddress ? plan.id() : own ? configured : CardinalityLimit.OTHER;
-        SeriesCounters tally = endpointsByName.computeIfAbsent(
-                upstream + '/' + endpoint, key -> register(new SeriesCounters(Series.ENDPOINT, upstream, endpoint)));
-        endpoints[slot] = tally;
-        return tally;
+        return known;
+    }
+
+    /** Addresses beyond their limit are counted under the name that they were resolved from. */
+    private SeriesCounters findEndpoint(String upstream, String id, String configured) {
+        SeriesCounters byAddress =
+                configured.equals(id) ? null : table.find(index, Limit.ADDRESSES, Series.ENDPOINT, upstream, id);
+        return byAddress == null ? limited(Limit.NAMES, Series.ENDPOINT, upstream, configured) : byAddress;
+    }
+
+    private Open tunnels(RoutePlan route) {
+        refresh();
+        Open known = tunnels.get(route.name());
+        if (known == null) {
+            String name = route.name();
+            known = new Open(Metric.TUNNELS, () -> limited(Limit.TUNNELS, Series.TUNNEL, name));
+            tunnels.put(name, known);
+        }
+        return known;
     }
 
     @Override
@@ -277,22 +329,23 @@ final class LoopRecorder implements TrafficRecorder {
 
     @Override
     public void tunnelOpened(RoutePlan route) {
-        tunnels.of(route.name()).add(Metric.TUNNELS_OPENED, 1);
-        tunnels.of(route.name()).change(Metric.TUNNELS, true);
+        Open open = tunnels(route);
+        open.counters.add(Metric.TUNNELS_OPENED, 1);
+        open.change(true);
     }
 
     @Override
     public void tunnelMoved(RoutePlan route, long fromClient, long toClient) {
-        SeriesCounters tally = tunnels.of(route.name());
+        SeriesCounters tally = tunnels(route).counters;
         tally.add(Metric.TUNNEL_IN, fromClient);
         tally.add(Metric.TUNNEL_OUT, toClient);
     }
 
     @Override
     public void tunnelEnded(RoutePlan route, long nanos) {
-        SeriesCounters tally = tunnels.of(route.name());
-        tally.add(Metric.TUNNEL_TIME, nanos / NANOS_PER_MILLI);
-        tally.change(Metric.TUNNELS, false);
+        Open open = tunnels(route);
+        open.counters.add(Metric.TUNNEL_TIME, nanos / NANOS_PER_MILLI);
+        open.change(false);
     }
 
     @Override
@@ -327,7 +380,7 @@ final class LoopRecorder implements TrafficRecorder {
 
     private void opened(Metric total, Metric open, boolean opened) {
         loop.add(total, opened ? 1 : 0);
-        loop.change(open, opened);
+        loop.change(open, opened ? 1 : -1);
     }
 
     @Override
@@ -352,7 +405,7 @@ final class LoopRecorder implements TrafficRecorder {
 
     @Override
     public void upstreamConnection(EndpointPlan endpoint, boolean opened) {
-        endpoint(endpoint).change(Metric.UPSTREAM_CONNECTIONS, opened);
+        connections(endpoint).change(opened);
     }
 
     /** Anything but a full or resumed handshake counts as failed. */
@@ -365,7 +418,7 @@ final class LoopRecorder implements TrafficRecorder {
     @Override
     public TcpMeter tcpBegun(String listener, String upstream) {
         Meter meter = tcp(listener, upstream);
-        meter.tally.change(Metric.TCP_CONNECTIONS, true);
+        meter.tally.change(Metric.TCP_CONNECTIONS, 1);
         return meter;
     }
 
@@ -385,53 +438,50 @@ final class LoopRecorder implements TrafficRecorder {
     }
 
     private Meter tcp(String listener, String upstream) {
+        refresh();
         Map<String, Meter> known = tcp.get(listener);
         Meter meter = known == null ? null : known.get(upstream);
-        if (meter != null) {
-            return meter;
+        if (meter == null) {
+            meter = new Meter(limited(Limit.NAMES, Series.TCP, listener, upstream));
+            tcp.computeIfAbsent(listener, any -> new HashMap<>()).put(upstream, meter);
         }
-        if (!listener.equals(CardinalityLimit.OTHER) && !names.admits("tcp " + listener + '/' + upstream)) {
-            return tcp(CardinalityLimit.OTHER, CardinalityLimit.OTHER);
-        }
-        Meter made = new Meter(register(new SeriesCounters(Series.TCP, listener, upstream)));
-        tcp.computeIfAbsent(listener, any -> new HashMap<>()).put(upstream, made);
-        return made;
+        return meter;
     }
 
-    /** One loop's counters by name. Names beyond the cardinality limit share {@link CardinalityLimit#OTHER}. */
-    private static final class CountersByName {
-        private final Map<String, SeriesCounters> byName = new HashMap<>();
-        private final String kind;
-        private final Function<String, SeriesCounters> make;
-        private final CardinalityLimit names;
-        private final Queue<SeriesCounters> all;
+    /** One loop's counters of one kind of series. */
+    private final class CountersByName {
+        final Map<String, SeriesCounters> byName = new HashMap<>();
+        private final Series series;
+        private final Limit limit;
+        private final String separator;
 
-        /**
-         * @param kind a namespace prefix, e.g. {@code "route "}
-         * @param names the cardinality limit
-         * @param all passes new counters to the collector
-         */
-        CountersByName(
-                String kind, Function<String, SeriesCounters> make, CardinalityLimit names, Queue<SeriesCounters> all) {
-            this.kind = kind;
-            this.make = make;
-            this.names = names;
-            this.all = all;
+        /** @param separator between the two labels in a name, such as {@code package.Service/Method}; empty if there is one label */
+        CountersByName(Series series, Limit limit, String separator) {
+            this.series = series;
+            this.limit = limit;
+            this.separator = separator;
         }
 
         SeriesCounters of(String name) {
+            refresh();
             SeriesCounters known = byName.get(name);
             return known != null ? known : learn(name);
         }
 
+        /** Names beyond the limit are not kept, since clients can invent some. */
         private SeriesCounters learn(String name) {
-            if (!name.equals(CardinalityLimit.OTHER) && !names.admits(kind + name)) {
-                return of(CardinalityLimit.OTHER);
+            int at = name.indexOf(separator);
+            SeriesCounters found = name.equals(SeriesTable.OTHER)
+                    ? table.of(index, series, series.otherLabels())
+                    : separator.isEmpty()
+                            ? table.find(index, limit, series, name)
+                            : table.find(
+                                    index, limit, series, name.substring(0, Math.max(0, at)), name.substring(at + 1));
+            if (found == null) {
+                return of(SeriesTable.OTHER);
             }
-            SeriesCounters tally = make.apply(name);
-            all.add(tally);
-            byName.put(name, tally);
-            return tally;
+            byName.put(name, found);
+            return found;
         }
     }
 }

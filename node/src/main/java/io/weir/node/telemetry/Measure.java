@@ -6,7 +6,6 @@ import io.weir.node.telemetry.SeriesCounters.PaddedCounters;
 import io.weir.protocol.grpc.GrpcCode;
 import java.util.Arrays;
 import java.util.function.ToLongFunction;
-import kamon.metric.Histogram;
 import kamon.tag.TagSet;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * because interface calls would cost more than the counting.
  */
 final class Measure {
-    static final int OPENED = 0;
-    static final int CLOSED = 1;
+    /** A gauge has its value first, and here the number of its changes. */
+    static final int CHANGES = 1;
 
     /** The first is for exchanges without a response. */
     private static final String[] STATUSES = {"none", "1xx", "2xx", "3xx", "4xx", "5xx"};
@@ -170,37 +169,33 @@ final class Measure {
         return exchange.problemType == null && exchange.upstreamHeadNanos != 0;
     }
 
-    /** @param always whether there is a series before anything was counted */
-    void feed(PaddedCounters counts, int at, Instruments to, Metric metric, TagSet tags, boolean always) {
+    boolean isGauge() {
+        return kind == Kind.OPEN;
+    }
+
+    /** @param always whether a series appears before it has counted anything */
+    void report(PaddedCounters counts, int at, Instruments to, Metric metric, TagSet tags, boolean always) {
         switch (kind) {
-            case DURATION, RESPONSE_DURATION, UPSTREAM_DURATION -> feedHistogram(counts, at, to, metric, tags);
+            case DURATION, RESPONSE_DURATION, UPSTREAM_DURATION -> {
+                for (int bucket = 0; bucket < LatencyBuckets.BUCKETS; bucket++) {
+                    long count = counts.get(at + bucket);
+                    if (count > 0) {
+                        to.record(metric, tags, bucket, count);
+                    }
+                }
+            }
             case OPEN -> {
-                // Read closed first, so that a concurrent open and close is never seen as only a close.
-                long closed = counts.take(at + CLOSED);
-                long opened = counts.take(at + OPENED);
-                if (opened > 0 || closed > 0 || always) {
-                    to.gauge(metric, tags).increment((double) opened).decrement((double) closed);
+                if (counts.get(at + CHANGES) > 0 || always) {
+                    to.gauge(metric, tags, (double) counts.get(at));
                 }
             }
             default -> {
                 for (int i = 0; i < size(); i++) {
-                    long more = counts.take(at + i);
-                    if (more > 0 || always) {
-                        to.counter(metric, tag.isEmpty() ? tags : tags.withTag(tag, labels[i]))
-                                .increment(more);
+                    long count = counts.get(at + i);
+                    if (count > 0 || always) {
+                        to.count(metric, tag.isEmpty() ? tags : tags.withTag(tag, labels[i]), count);
                     }
                 }
-            }
-        }
-    }
-
-    private static void feedHistogram(PaddedCounters counts, int at, Instruments to, Metric metric, TagSet tags) {
-        Histogram histogram = null;
-        for (int bucket = 0; bucket < LatencyBuckets.BUCKETS; bucket++) {
-            long more = counts.take(at + bucket);
-            if (more > 0) {
-                histogram = histogram == null ? to.histogram(metric, tags) : histogram;
-                histogram.record(LatencyBuckets.middleMicros(bucket), more);
             }
         }
     }

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import kamon.metric.PeriodSnapshot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +91,7 @@ final class OtlpExport {
     }
 
     /** Does nothing if metrics are off. */
-    void startMetrics(Supplier<Instruments.Reading> metrics) throws IOException {
+    void startMetrics(Supplier<PeriodSnapshot> metrics) throws IOException {
         if (settings.metrics().isEmpty()) {
             return;
         }

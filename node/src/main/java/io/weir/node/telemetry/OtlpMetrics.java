@@ -23,6 +23,7 @@ import kamon.metric.Distribution;
 import kamon.metric.Instrument;
 import kamon.metric.MeasurementUnit;
 import kamon.metric.MetricSnapshot;
+import kamon.metric.PeriodSnapshot;
 import kamon.tag.TagSet;
 
 /** Converts one reading of Kamon's instruments to cumulative OTLP metrics, with times in seconds. */
@@ -53,19 +54,19 @@ final class OtlpMetrics {
     }
 
     /** @param startNanos when counting began, in Unix time */
-    static List<List<MetricData>> batches(Instruments.Reading reading, Resource resource, long startNanos) {
+    static List<List<MetricData>> batches(PeriodSnapshot reading, Resource resource, long startNanos) {
         OtlpMetrics to = new OtlpMetrics(resource, startNanos);
-        for (var metric : asJava(reading.counts().counters())) {
+        for (var metric : asJava(reading.counters())) {
             to.add(
                     metric,
                     MetricDataType.DOUBLE_SUM,
                     to.values(metric),
                     points -> SumData.createDoubleSumData(true, AggregationTemporality.CUMULATIVE, points));
         }
-        for (var metric : asJava(reading.gauges().gauges())) {
+        for (var metric : asJava(reading.gauges())) {
             to.add(metric, MetricDataType.DOUBLE_GAUGE, to.values(metric), GaugeData::createDoubleGaugeData);
         }
-        for (var metric : asJava(reading.counts().histograms())) {
+        for (var metric : asJava(reading.histograms())) {
             List<HistogramPointData> all = asJava(metric.instruments()).stream()
                     .map(series -> to.histogram(series, scale(metric)))
                     .toList();

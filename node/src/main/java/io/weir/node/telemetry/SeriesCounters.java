@@ -1,15 +1,18 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.InUse;
 import io.weir.protocol.http.value.TraceParent;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import kamon.tag.TagSet;
 import org.jspecify.annotations.Nullable;
 
-/** One loop's counters for one tag set. The loop adds; the collector transfers them to the instruments. */
+/** One loop's counters for one tag set. The loop adds; a scrape reads the totals. */
 @SuppressWarnings("EnumOrdinal") // ordinals index in-memory counters only
 final class SeriesCounters {
     /** The subjects of metrics, with their tag names. */
@@ -35,6 +38,33 @@ final class SeriesCounters {
         Series(String... tags) {
             this.tags = tags;
         }
+
+        /** Whether all that the labels name still exists. A label in parentheses, such as {@code (other)}, names nothing. */
+        boolean isInUse(List<String> labels, InUse inUse) {
+            if (labels.isEmpty() || labels.get(0).isEmpty() || labels.get(0).startsWith("(")) {
+                return true;
+            }
+            String first = labels.get(0);
+            String second = labels.size() > 1 ? labels.get(1) : "";
+            return switch (this) {
+                case ROUTE, TUNNEL -> inUse.hasRoute(first);
+                case MIRROR -> inUse.hasRoute(first) && inUse.hasUpstream(second);
+                case CONSUMER -> inUse.hasConsumer(first);
+                case VERSION_CALLER -> inUse.hasRoute(first + '/' + second);
+                case LISTENER -> inUse.hasListener(first);
+                case TCP -> inUse.hasListener(first) && (second.startsWith("(") || inUse.hasUpstream(second));
+                case ENDPOINT -> inUse.hasEndpoint(first, second);
+                case LOOP, GRPC_METHOD, GRAPHQL_OPERATION, CODING, PROBLEM, DENIAL -> true;
+            };
+        }
+
+        /** The labels for what is beyond the limit. */
+        String[] otherLabels() {
+
+            return this == GRPC_METHOD || this == GRAPHQL_OPERATION || this == MIRROR
+                    ? new String[] {"", SeriesTable.OTHER}
+                    : Collections.nCopies(tags.length, SeriesTable.OTHER).toArray(String[]::new);
+        }
     }
 
     private static final Metric[] ALL = Metric.values();
@@ -59,11 +89,11 @@ final class SeriesCounters {
     private final TagSet tags;
     private final PaddedCounters counts;
 
-    /** By latency bucket, until the collector takes them; a series has at most one histogram. Null before the first. */
+    /** The newest by latency bucket; a series has at most one histogram. Null before the first. */
     private volatile @Nullable AtomicReferenceArray<Exemplars.Exemplar> exemplars;
 
     /** @param values of the series' tags */
-    SeriesCounters(Series series, String... values) {
+    SeriesCounters(Series series, List<String> values) {
         this.series = series;
         metrics = Arrays.stream(ALL).filter(metric -> metric.series == series).toArray(Metric[]::new);
         Metric[] counted = Arrays.stream(metrics)
@@ -74,8 +104,8 @@ final class SeriesCounters {
                 .mapToInt(metric -> OFFSETS[metric.ordinal()])
                 .toArray();
         TagSet named = TagSet.Empty();
-        for (int i = 0; i < values.length; i++) {
-            named = named.withTag(series.tags[i], Instruments.label(values[i]));
+        for (int i = 0; i < values.size(); i++) {
+            named = named.withTag(series.tags[i], Instruments.label(values.get(i)));
         }
         tags = named;
         counts = new PaddedCounters(SIZES[series.ordinal()]);
@@ -117,20 +147,27 @@ final class SeriesCounters {
         counts.add(OFFSETS[metric.ordinal()] + which.ordinal(), 1);
     }
 
-    /** Updates a gauge of open items. */
-    void change(Metric metric, boolean opened) {
-        counts.add(OFFSETS[metric.ordinal()] + (opened ? Measure.OPENED : Measure.CLOSED), 1);
+    /** Updates a gauge of open items; {@code opened} is negative for closed ones. */
+    void change(Metric metric, int opened) {
+        counts.add(OFFSETS[metric.ordinal()], opened);
+        counts.add(OFFSETS[metric.ordinal()] + Measure.CHANGES, 1);
     }
 
-    /** Transfers the increase since the last call. One thread at a time. */
-    void feed(Instruments to) {
+    /** Whether a gauge counts connections that are still open. */
+    boolean hasOpenItems() {
+        return Arrays.stream(metrics)
+                .anyMatch(metric -> metric.measure.isGauge() && counts.get(OFFSETS[metric.ordinal()]) > 0);
+    }
+
+    /** Adds the totals to a scrape. */
+    void report(Instruments to) {
         for (Metric metric : metrics) {
-            metric.measure.feed(counts, OFFSETS[metric.ordinal()], to, metric, tags, series == Series.LOOP);
+            metric.measure.report(counts, OFFSETS[metric.ordinal()], to, metric, tags, series == Series.LOOP);
         }
-        var pending = exemplars;
-        for (int i = 0; pending != null && i < pending.length(); i++) {
-            if (pending.get(i) != null) {
-                to.exemplars.add(tags, pending.getAndSet(i, null));
+        var newest = exemplars;
+        for (int i = 0; newest != null && i < newest.length(); i++) {
+            if (newest.get(i) != null) {
+                to.exemplars.add(tags, newest.get(i));
             }
         }
     }
@@ -146,11 +183,9 @@ final class SeriesCounters {
         private static final int PADDING = 16;
 
         private final long[] values;
-        private final long[] taken;
 
         PaddedCounters(int size) {
             values = new long[size + 2 * PADDING];
-            taken = new long[size];
         }
 
         /** Only on the loop that these counters belong to. */
@@ -159,12 +194,8 @@ final class SeriesCounters {
             VALUES.setOpaque(values, at, values[at] + amount);
         }
 
-        /** The increase since the last call. One thread at a time. */
-        long take(int index) {
-            long now = (long) VALUES.getOpaque(values, PADDING + index);
-            long more = now - taken[index];
-            taken[index] = now;
-            return more;
+        long get(int index) {
+            return (long) VALUES.getOpaque(values, PADDING + index);
         }
     }
 }

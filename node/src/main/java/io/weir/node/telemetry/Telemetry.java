@@ -1,41 +1,29 @@
 package io.weir.node.telemetry;
 
-import com.sun.management.OperatingSystemMXBean;
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.OtlpSettings;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.InUse;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.support.Metrics;
-import io.weir.node.support.OpenFiles;
-import io.weir.node.telemetry.Instruments.GaugeSet;
+import io.weir.node.telemetry.Instruments.Family;
 import io.weir.node.telemetry.Instruments.MetricSource;
 import io.weir.node.versions.TrafficService.VersionCallers;
 import io.weir.policy.api.Caches;
 import java.io.IOException;
-import java.lang.management.BufferPoolMXBean;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryUsage;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import kamon.metric.Counter;
-import kamon.metric.MeasurementUnit;
+import kamon.metric.PeriodSnapshot;
 import kamon.tag.TagSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -45,19 +33,11 @@ import org.slf4j.LoggerFactory;
  * scrapes. Thread-safe, except as noted in {@link TrafficRecorder}.
  */
 public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCloseable {
-    /** The cardinality limit for routes and endpoints. */
-    private static final int MAX_NAMES = 2_000;
-
-    /** The cardinality limit for gRPC methods. */
-    private static final int MAX_METHODS = 500;
-
-    private final CardinalityLimit names = new CardinalityLimit(MAX_NAMES);
-    private final CardinalityLimit methods = new CardinalityLimit(MAX_METHODS);
+    private final SeriesTable series = new SeriesTable();
     private final VersionCallerTracker versions = new VersionCallerTracker(InstantSource.system());
-    private final Queue<SeriesCounters> tallies = new ConcurrentLinkedQueue<>();
+
     private final CopyOnWriteArrayList<MetricSource> sources = new CopyOnWriteArrayList<>();
     private final List<Supplier<Consumer<ExchangeRecord>>> observers = new CopyOnWriteArrayList<>();
-    private @Nullable Instruments instruments;
 
     private final AccessLog accessLog;
     private final RequestRing recent = new RequestRing();
@@ -83,7 +63,7 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
                 () -> export == null ? 0 : export.failures());
     }
 
-    /** Returns at once: instruments are created on the first scrape, and files opened on the first line. */
+    /** Returns at once: Kamon is loaded by the first scrape, and files are opened for the first line. */
     public static Telemetry start(NodeSettings.AccessLog accessLog) {
         return new Telemetry(AccessLog.start(accessLog), OtlpSettings.OFF, null);
     }
@@ -113,11 +93,10 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
         RequestRecorder requests =
                 new RequestRecorder(recent.forLoop(), export == null ? null : export.traces(), otlp.sampling());
         return new LoopRecorder(
+                loop,
                 requests,
-                names,
-                methods,
+                series,
                 versions,
-                tallies,
                 accessLog.forLoop(),
                 observers.stream().map(Supplier::get).toList());
     }
@@ -171,35 +150,30 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
 
     @Override
     public void counters(String name, String help, String label, Supplier<Map<String, Long>> totals) {
-        Map<String, Long> reported = new HashMap<>();
-        sources.add(to -> totals.get().forEach((value, total) -> {
-            to.counter(name, help, MeasurementUnit.none())
-                    .withTag(label, value)
-                    .increment(total - reported.getOrDefault(value, 0L));
-            reported.put(value, total);
-        }));
+        sources.add(to -> totals.get()
+                .forEach((value, total) -> to.count(new Family(name, help), TagSet.of(label, value), total)));
     }
 
     @Override
     public void gauges(String name, String help, String label, Supplier<Map<String, Double>> values) {
-        GaugeSet series = new GaugeSet(name, help, MeasurementUnit.none());
-        sources.add(to -> {
-            values.get().forEach((value, number) -> series.set(to, TagSet.of(label, value), number));
-            series.done(to);
-        });
+        sources.add(to -> values.get()
+                .forEach((value, number) -> to.gauge(new Family(name, help), TagSet.of(label, value), number)));
     }
 
     @Override
     public void gauge(String name, String help, LongSupplier value) {
-        sources.add(
-                to -> to.gauge(name, help, MeasurementUnit.none()).withoutTags().update((double) value.getAsLong()));
+        sources.add(to -> to.gauge(new Family(name, help), TagSet.Empty(), (double) value.getAsLong()));
     }
 
     @Override
     public void counter(String name, String help, LongSupplier total) {
-        CounterDelta rising = new CounterDelta(total);
-        sources.add(
-                to -> rising.feed(to.counter(name, help, MeasurementUnit.none()).withoutTags()));
+        sources.add(to -> to.count(new Family(name, help), TagSet.Empty(), total.getAsLong()));
+    }
+
+    /** Drops the series and callers of what is gone. */
+    public synchronized void retain(InUse inUse) {
+        versions.retain(inUse);
+        series.retain(inUse, System.nanoTime());
     }
 
     /**
@@ -207,24 +181,21 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
      * need it. Takes a few milliseconds, or a few hundred the first time.
      */
     public synchronized String metricsText(boolean acceptsOpenMetrics) {
-        Instruments current = updatedInstruments();
+        Instruments current = scrape();
         return acceptsOpenMetrics && otlp.traces().isPresent()
                 ? current.exemplars.openMetrics(current.text())
                 : current.text();
     }
 
-    private synchronized Instruments.Reading readMetrics() {
-        return updatedInstruments().read();
+    private synchronized PeriodSnapshot readMetrics() {
+        return scrape().read();
     }
 
-    private Instruments updatedInstruments() {
-        Instruments to = instruments;
-        if (to == null) {
-            to = new Instruments();
-            instruments = to;
-            sources.add(new JvmSource());
-        }
-        feed(to);
+    private Instruments scrape() {
+        Instruments to = new Instruments();
+        series.report(to, System.nanoTime());
+        sources.forEach(source -> source.update(to));
+        ProcessMetrics.report(to);
         return to;
     }
 
@@ -248,126 +219,30 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
         }
     }
 
-    private void feed(Instruments to) {
-        tallies.forEach(tally -> tally.feed(to));
-        sources.forEach(source -> source.update(to));
-    }
-
-    /** Process metrics: heap, GC, threads, CPU and files. */
-    private static final class JvmSource implements MetricSource {
-        private static final long NANOS_PER_MILLI = 1_000_000;
-
-        private record Reading(Metric metric, TagSet tags, CounterDelta total) {}
-
-        private final List<Reading> rising = new ArrayList<>();
-        private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-
-        JvmSource() {
-            rising(Metric.PROCESS_CPU, TagSet.Empty(), () -> system.getProcessCpuTime() / NANOS_PER_MILLI);
-            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-                TagSet tags = TagSet.of("collector", collector.getName());
-                rising(Metric.JVM_GC_PAUSE, tags, collector::getCollectionTime);
-                rising(Metric.JVM_GC_RUNS, tags, collector::getCollectionCount);
-            }
-        }
-
-        private void rising(Metric metric, TagSet tags, LongSupplier total) {
-            rising.add(new Reading(metric, tags, new CounterDelta(total)));
-        }
-
-        @Override
-        public void update(Instruments to) {
-            rising.forEach(reading -> reading.total().feed(to.counter(reading.metric(), reading.tags())));
-            MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-            set(to, Metric.JVM_HEAP_USED, heap.getUsed());
-            set(to, Metric.JVM_HEAP_MAX, heap.getMax());
-            set(to, Metric.JVM_DIRECT_MEMORY, directMemory());
-            set(to, Metric.JVM_THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
-            if (system instanceof UnixOperatingSystemMXBean unix) {
-                set(to, Metric.PROCESS_OPEN_FILES, OpenFiles.count(unix));
-                set(to, Metric.PROCESS_MAX_FILES, unix.getMaxFileDescriptorCount());
-            }
-        }
-
-        private static long directMemory() {
-            return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                    .filter(pool -> pool.getName().equals("direct"))
-                    .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                    .sum();
-        }
-
-        private static void set(Instruments to, Metric metric, long value) {
-            to.gauge(metric, TagSet.Empty()).update((double) value);
-        }
-    }
-
     /** Cluster, configuration and endpoint metrics, as seen by this node. */
-    private static final class NodeSource implements MetricSource {
-        private final ClusterView cluster;
-        private final ConfigService config;
-        private final HealthService health;
-        private final GaugeSet members = new GaugeSet(Metric.CLUSTER_MEMBERS);
-        private final GaugeSet usable = new GaugeSet(Metric.ENDPOINT_USABLE);
-        private final GaugeSet draining = new GaugeSet(Metric.ENDPOINT_DRAINING);
-        private final GaugeSet inFlight = new GaugeSet(Metric.ENDPOINT_IN_FLIGHT);
-
-        NodeSource(ClusterView cluster, ConfigService config, HealthService health) {
-            this.cluster = cluster;
-            this.config = config;
-            this.health = health;
-        }
-
+    private record NodeSource(ClusterView cluster, ConfigService config, HealthService health) implements MetricSource {
         @Override
         public void update(Instruments to) {
-            updateMembers(to);
-            updateEndpoints(to);
-            to.gauge(Metric.CONFIG_REVISION, TagSet.Empty())
-                    .update((double) config.live().revision());
-            to.gauge(Metric.CLUSTER_ISOLATED, TagSet.Empty()).update(truth(cluster.isolated()));
-            to.gauge(Metric.CONFIG_READY, TagSet.Empty()).update(truth(config.ready()));
-        }
-
-        private void updateMembers(Instruments to) {
-            Map<String, Map<Boolean, Integer>> counts = new TreeMap<>();
             for (ClusterView.Node node : cluster.members()) {
-                counts.computeIfAbsent(node.status(), status -> new TreeMap<>())
-                        .merge(node.reachable(), 1, Integer::sum);
+                to.gauge(
+                        Metric.CLUSTER_MEMBERS,
+                        TagSet.of("status", node.status()).withTag("reachable", Boolean.toString(node.reachable())),
+                        1);
             }
-            counts.forEach((status, reachabilities) -> reachabilities.forEach((reachable, count) -> members.set(
-                    to, TagSet.of("status", status).withTag("reachable", Boolean.toString(reachable)), count)));
-            members.done(to);
-        }
-
-        private void updateEndpoints(Instruments to) {
             for (HealthService.EndpointHealth endpoint : health.endpoints()) {
                 TagSet tags = TagSet.of("upstream", endpoint.upstream()).withTag("endpoint", endpoint.endpoint());
-                usable.set(to, tags, truth(endpoint.usable()));
-                draining.set(to, tags, truth(endpoint.draining()));
-                inFlight.set(to, tags, endpoint.inFlight());
+                to.gauge(Metric.ENDPOINT_USABLE, tags, truth(endpoint.usable()));
+                to.gauge(Metric.ENDPOINT_DRAINING, tags, truth(endpoint.draining()));
+                to.gauge(Metric.ENDPOINT_IN_FLIGHT, tags, endpoint.inFlight());
             }
-            usable.done(to);
-            draining.done(to);
-            inFlight.done(to);
+            to.gauge(Metric.CONFIG_REVISION, TagSet.Empty(), (double)
+                    config.live().revision());
+            to.gauge(Metric.CLUSTER_ISOLATED, TagSet.Empty(), truth(cluster.isolated()));
+            to.gauge(Metric.CONFIG_READY, TagSet.Empty(), truth(config.ready()));
         }
 
         private static double truth(boolean value) {
             return value ? 1 : 0;
-        }
-    }
-
-    /** Converts an external total to increments. One thread at a time. */
-    private static final class CounterDelta {
-        private final LongSupplier total;
-        private long last;
-
-        CounterDelta(LongSupplier total) {
-            this.total = total;
-        }
-
-        void feed(Counter counter) {
-            long now = total.getAsLong();
-            counter.increment(Math.max(0, now - last));
-            last = now;
         }
     }
 }

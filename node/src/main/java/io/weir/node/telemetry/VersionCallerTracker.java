@@ -1,5 +1,6 @@
 package io.weir.node.telemetry;
 
+import io.weir.node.state.InUse;
 import io.weir.node.telemetry.VersionCounters.CallerCounter;
 import io.weir.node.versions.TrafficService.VersionCallers;
 import java.time.Instant;
@@ -24,10 +25,6 @@ final class VersionCallerTracker implements VersionCallers {
     static final int MAX = 10_000;
     static final int MAX_TOLD = 1_000;
 
-    /** The cardinality limit for versions and their consumers, separate from that for routes and endpoints. */
-    private static final int MAX_SERIES = 1_000;
-
-    private final CardinalityLimit labels = new CardinalityLimit(MAX_SERIES);
     private final InstantSource clock;
     private final Instant since;
     private final AtomicInteger count = new AtomicInteger();
@@ -37,16 +34,23 @@ final class VersionCallerTracker implements VersionCallers {
     private volatile Runnable listener = () -> {};
     private boolean unread;
 
-    private record Entry(CallerCounter tally, CallerStats caller) {}
+    private record Entry(Page page, CallerCounter tally, CallerStats caller) {}
 
     VersionCallerTracker(InstantSource clock) {
         this.clock = clock;
         this.since = clock.instant();
     }
 
-    /** Limits the consumer and version labels. */
-    CardinalityLimit labels() {
-        return labels;
+    /** Drops the callers of versions that are gone. */
+    synchronized void retain(InUse inUse) {
+        for (Page page : List.copyOf(pages.values())) {
+            if (!inUse.hasRoute(page.version)) {
+                pages.remove(page.version);
+                page.removed = true;
+                count.addAndGet(-page.consumers.size() - page.networks.size());
+            }
+        }
+        entries.removeIf(entry -> entry.page.removed);
     }
 
     /** The callers of one {@code api/version}. */
@@ -61,6 +65,8 @@ final class VersionCallerTracker implements VersionCallers {
         private final Map<Long, CallerStats> networks = new ConcurrentHashMap<>();
         private final CallerStats otherConsumers;
         private final CallerStats otherNetworks;
+
+        private volatile boolean removed;
 
         private Page(String version) {
             this.version = version;
@@ -78,6 +84,10 @@ final class VersionCallerTracker implements VersionCallers {
         @Nullable
         CallerStats network(long network) {
             return line(networks, network, key -> new CallerStats(version, Kind.NETWORK, ClientNetwork.text(key)));
+        }
+
+        boolean isRemoved() {
+            return removed;
         }
 
         CallerStats otherConsumers() {
@@ -102,8 +112,8 @@ final class VersionCallerTracker implements VersionCallers {
     }
 
     /** Attributes the counter to the caller. */
-    void read(CallerCounter tally, CallerStats caller) {
-        entries.add(new Entry(tally, caller));
+    void read(Page page, CallerCounter tally, CallerStats caller) {
+        entries.add(new Entry(page, tally, caller));
     }
 
     void counted() {

@@ -8,7 +8,6 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.RequestHead;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** One loop's caller counts for one version. */
@@ -20,7 +19,8 @@ final class VersionCounters {
     private final String version;
     private final VersionCallerTracker callerTracker;
     private final VersionCallerTracker.Page page;
-    private final Queue<SeriesCounters> all;
+    private final SeriesTable series;
+    private final int loop;
     private final Map<String, CallerCounter> consumers = new HashMap<>();
     private final LongObjectHashMap<CallerCounter> networks = new LongObjectHashMap<>();
     private @Nullable CallerCounter otherConsumers;
@@ -28,12 +28,17 @@ final class VersionCounters {
 
     /** @param name {@code api/version} */
     VersionCounters(
-            String api, String version, String name, VersionCallerTracker callerTracker, Queue<SeriesCounters> all) {
+            String api, String version, String name, VersionCallerTracker callerTracker, SeriesTable series, int loop) {
         this.api = api;
         this.version = version;
         this.callerTracker = callerTracker;
         this.page = callerTracker.page(name);
-        this.all = all;
+        this.series = series;
+        this.loop = loop;
+    }
+
+    boolean isRemoved() {
+        return page.isRemoved();
     }
 
     void add(ExchangeRecord exchange) {
@@ -57,13 +62,20 @@ final class VersionCounters {
         CallerStats caller = page.consumer(consumer.name());
         if (caller == null) {
             CallerCounter known = otherConsumers;
-            CallerCounter other = known == null ? tally(CardinalityLimit.OTHER, page.otherConsumers()) : known;
+            CallerCounter other = known == null ? tally(SeriesTable.OTHER, page.otherConsumers()) : known;
             otherConsumers = other;
             return other;
         }
         String label = consumer.declared() ? consumer.name() : UNDECLARED;
-        boolean own = callerTracker.labels().admits(api + '/' + version + ' ' + label);
-        CallerCounter tally = tally(own ? label : CardinalityLimit.OTHER, caller);
+        boolean own = series.find(
+                        loop,
+                        SeriesTable.Limit.VERSION_CALLERS,
+                        SeriesCounters.Series.VERSION_CALLER,
+                        api,
+                        version,
+                        label)
+                != null;
+        CallerCounter tally = tally(own ? label : SeriesTable.OTHER, caller);
         consumers.put(consumer.name(), tally);
         return tally;
     }
@@ -82,15 +94,22 @@ final class VersionCounters {
     }
 
     private CallerCounter tally(String label, CallerStats caller) {
-        SeriesCounters metrics = new SeriesCounters(SeriesCounters.Series.VERSION_CALLER, api, version, label);
-        CallerCounter tally = new CallerCounter(metrics, new PaddedCounters(1));
-        callerTracker.read(tally, caller);
-        all.add(metrics);
+        SeriesCounters metrics = series.of(loop, SeriesCounters.Series.VERSION_CALLER, api, version, label);
+        CallerCounter tally = new CallerCounter(metrics);
+        callerTracker.read(page, tally, caller);
         return tally;
     }
 
     /** One caller's requests to one version on one loop, counted separately for metrics and the {@link VersionCallerTracker}. */
-    record CallerCounter(SeriesCounters metrics, PaddedCounters callers) {
+    static final class CallerCounter {
+        private final SeriesCounters metrics;
+        private final PaddedCounters callers = new PaddedCounters(1);
+        private long taken;
+
+        CallerCounter(SeriesCounters metrics) {
+            this.metrics = metrics;
+        }
+
         void add() {
             metrics.add(Metric.VERSION_REQUESTS, 1);
             callers.add(0, 1);
@@ -98,7 +117,9 @@ final class VersionCounters {
 
         /** The count since the last call. Only for the {@link VersionCallerTracker}. */
         long take() {
-            return callers.take(0);
+            long before = taken;
+            taken = callers.get(0);
+            return taken - before;
         }
     }
 }

@@ -34,15 +34,22 @@ final class ReferencePages {
             "upstreams.md");
     /** Parts of the configuration that are described once, though they are in several places. */
     private static final Map<Pattern, String> SHARED = Map.of(
-            Pattern.compile("routes\\.match\\.(?:not\\.)+"), "routes.match.",
+            Pattern.compile("routes\\.match\\.(?:not\\.)+"),
+            "routes.match.",
+            Pattern.compile("listeners\\.sites\\.client\\."),
+            "listeners.tls.client.",
             Pattern.compile("routes\\.to\\.(respond|redirect|path-rewrite|request-headers|response-headers)\\."),
-                    "routes.$1.",
-            Pattern.compile("apis\\.versions\\.(to|path-rewrite|request-headers|response-headers)\\."), "routes.$1.",
-            Pattern.compile("apis\\.versions\\.adapt\\.(?:request|response|errors)\\."), "apis.",
+            "routes.$1.",
+            Pattern.compile("apis\\.versions\\.(to|path-rewrite|request-headers|response-headers)\\."),
+            "routes.$1.",
+            Pattern.compile("apis\\.versions\\.adapt\\.(?:request|response|errors)\\."),
+            "apis.",
             Pattern.compile("authenticate\\.(any-of|all-of)\\.(?:introspection|oidc)\\.(consumer|from)\\."),
-                    "authenticate.$1.jwt.$2.",
-            Pattern.compile("transform\\.(?:request|response)\\.body\\.(on-failure|patch)"), "transform.….body.$1",
-            Pattern.compile("authorize\\.(?:(?:not|any-of|all-of)\\.)+"), "authorize.");
+            "authenticate.$1.jwt.$2.",
+            Pattern.compile("transform\\.(?:request|response)\\.body\\.(on-failure|patch)"),
+            "transform.….body.$1",
+            Pattern.compile("authorize\\.(?:(?:not|any-of|all-of)\\.)+"),
+            "authorize.");
 
     private static final Pattern CREDENTIAL =
             Pattern.compile("authenticate\\.(?:any-of|all-of)\\.([a-z-]+)(?:\\.(.*))?");

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +52,21 @@ class ReferenceTest {
             assertThat(NodeSettingsReader.read(new SettingSources(Optional.of(file), List.of(), Map.of(), "box"))
                             .name())
                     .isEqualTo("gateway-1");
+        }
+    }
+
+    @Test
+    void everySettingInTheReferenceIsKnown() throws Exception {
+        List<String> keys = Pattern.compile("(?m)^\\| `(weir\\.[a-z.-]+)`")
+                .matcher(Files.readString(SETTINGS))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
+        assertThat(keys).contains("weir.kubernetes.default-certificate");
+        for (String key : keys) {
+            Throwable problem = catchThrowable(() -> NodeSettingsReader.read(
+                    new SettingSources(Optional.empty(), List.of(key + "=x"), Map.of(), "box")));
+            assertThat(String.valueOf(problem)).as(key).doesNotContain("is not a known setting");
         }
     }
 }

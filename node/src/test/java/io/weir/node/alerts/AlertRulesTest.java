@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Alert;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.RecordFiles;
+import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
@@ -45,6 +47,33 @@ class AlertRulesTest {
                         "orders", i < failed ? "acme" : "zeta", i < failed ? 500 : 200, i < failed ? 900 : 10));
             }
             usage.handOver().toCompletableFuture().join();
+        }
+    }
+
+    @Test
+    void clientErrorsAreThoseOfTheBackend(@TempDir Path folder) {
+        ClusterUsage others = usage;
+        usage = TestUsage.open(folder, new LocalCalls("a"), NOW::get);
+        try {
+            Consumer<ExchangeRecord> loop = usage.forLoop();
+            for (int status : List.of(200, 200, 404, 429)) {
+                ExchangeRecord request = TestUsage.request("orders", "acme", status, 10);
+                if (status == 429) {
+                    request.problemType = "rate-limited";
+                } else {
+                    request.endpoint = SampleExchange.endpoint(new EndpointStatuses(), "backend", "a:1");
+                    request.upstreamStartNanos = 1;
+                    request.upstreamHeadNanos = 2;
+                }
+                loop.accept(request);
+            }
+            usage.handOver().toCompletableFuture().join();
+            assertThat(read("client-errors(orders) > 0", "").text()).isEqualTo("1 error with 4xx");
+            assertThat(read("client-errors(orders) > 20%", ", min-requests: 1").text())
+                    .isEqualTo("25% with 4xx (4 requests)");
+        } finally {
+            usage.close();
+            usage = others;
         }
     }
 

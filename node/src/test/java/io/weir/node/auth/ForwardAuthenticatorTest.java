@@ -54,7 +54,9 @@ final class ForwardAuthenticatorTest {
                 false,
                 Optional.of(new SecretRef(SecretRef.Kind.FILE, "trust.pem")),
                 Optional.empty(),
-                false);
+                false,
+                List.of(),
+                true);
         AuthenticatorContext parts = new AuthenticatorContext(
                 new ConsumerIndex(List.of(), Revocations.NONE),
                 ports,

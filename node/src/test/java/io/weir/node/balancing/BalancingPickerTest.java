@@ -182,8 +182,8 @@ final class BalancingPickerTest {
         upstream.endpoints()[0].status().setRemoteInFlight(9);
         upstream.endpoints()[1].status().setRemoteInFlight(2);
         int[] here = {0, 5, 8};
-        EndpointPlan picked =
-                picker.pick(upstream, exchange(upstream, PLAIN), status -> here[status.slot()], 0, random.nextInt());
+        EndpointPlan picked = picker.pick(
+                upstream, exchange(upstream, PLAIN), status -> here[TestUpstream.index(status)], 0, random.nextInt());
         assertThat(picked).isEqualTo(upstream.endpoints()[1]);
     }
 

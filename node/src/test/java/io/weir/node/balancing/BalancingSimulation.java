@@ -100,8 +100,8 @@ final class BalancingSimulation {
         EndpointPlan endpoint = Objects.requireNonNull(node.picker.pickFor(
                 node.upstream, new byte[] {10, 0, (byte) (key >> 8), (byte) key}, node.counters, 0, random.nextInt()));
         node.counters.begun(endpoint.status());
-        Server server = servers.get(endpoint.status().slot());
-        long[] workers = workerFreeAt[endpoint.status().slot()];
+        Server server = servers.get(TestUpstream.index(endpoint.status()));
+        long[] workers = workerFreeAt[TestUpstream.index(endpoint.status())];
         Arrays.sort(workers);
         workers[0] = Math.max(now, workers[0])
                 + (long) (1e6 * server.serviceMillis * Math.exp(random.nextGaussian() / 2 - 0.125));
@@ -116,8 +116,8 @@ final class BalancingSimulation {
             List<EndpointObservation> seen = new ArrayList<>();
             nodes.get(node).counters.collect(seen);
             for (EndpointObservation one : seen) {
-                lasting[node][one.endpoint().slot()] = one.lasting();
-                all[one.endpoint().slot()] += one.lasting();
+                lasting[node][TestUpstream.index(one.endpoint())] = one.lasting();
+                all[TestUpstream.index(one.endpoint())] += one.lasting();
             }
         }
         for (int node = 0; node < NODES; node++) {

@@ -83,6 +83,7 @@ final class ExpiryWatchTest {
                         Certificate.AcmeKey.EC,
                         Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
         show(ordered, CA.leaf("shop.test").valid(start, end).issue().material("shop"));
         assertThat(after(Duration.ofDays(67))).isEmpty();

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class MembersLogTest {
@@ -16,7 +14,7 @@ final class MembersLogTest {
     private final List<String> lines = new ArrayList<>();
     private List<ClusterView.Node> members = List.of(SELF);
     private boolean isolated;
-    private final Map<String, Instant> lost = new HashMap<>();
+    private final LostNodes lost = new LostNodes();
     private final ClusterView cluster = new ClusterView() {
         @Override
         public List<Node> members() {
@@ -59,11 +57,19 @@ final class MembersLogTest {
         for (String successor : List.of("gateway-2", "gateway-9")) {
             after(false, node("gateway-2", "10.0.0.2:7400", "up", false, false));
             after(false);
-            assertThat(lost).containsOnlyKeys("gateway-2");
+            assertThat(lost.at(Instant.now())).containsOnlyKeys("gateway-2");
             after(false, node(successor, "10.0.0.9:7400", "up", true, false));
             after(false);
-            assertThat(lost).isEmpty();
+            assertThat(lost.at(Instant.now())).isEmpty();
         }
+    }
+
+    @Test
+    void aKilledEdgeNodeIsListedForAnHour() {
+        after(false, new ClusterView.Node("edge-1", "10.0.0.5:7400", "up", false, false, false, false, ""));
+        after(false, node("gateway-9", "10.0.0.9:7400", "up", true, false));
+        assertThat(lost.at(Instant.now())).containsOnlyKeys("edge-1");
+        assertThat(lost.at(Instant.now().plusSeconds(3700))).isEmpty();
     }
 
     @Test

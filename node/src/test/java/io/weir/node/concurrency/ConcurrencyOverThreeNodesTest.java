@@ -64,7 +64,7 @@ class ConcurrencyOverThreeNodesTest {
                 TestGateway.start(ports -> with(ports, node.limits()), CONFIGURATION.formatted(backend.address()))));
     }
 
-    private static CompilerPorts with(CompilerPorts ports, ConcurrencyLimits limits) {
+    static CompilerPorts with(CompilerPorts ports, ConcurrencyLimits limits) {
         return new CompilerPorts(
                 ports.statuses(),
                 ports.limiters(),

@@ -311,6 +311,33 @@ class ConfigChangesTest {
     }
 
     @Test
+    void aTokenStaysInTheScopeOfItsPart() {
+        String[] token = tokenOfShop("scoped");
+        expect(
+                200,
+                "PUT /v1/config",
+                MAIN
+                        + "defaults: {parts: [{name: shop, hosts: ['*.shop.test'], paths: [/cart], consumer-groups: [buyers]}]}\n");
+        String login = "authenticate: {any-of: [{api-key: {header: X-Key}}]%s}";
+        for (String match : List.of(
+                "path: /cart",
+                "hosts: [bank.test], path: /cart",
+                "hosts: [a.shop.test]",
+                "hosts: [a.shop.test], path: /carts",
+                "hosts: {regex: '.*|a.shop.test'}, path: /cart",
+                "hosts: [a.shop.test], path: {regex: '^/cart/x|/'}")) {
+            expect(403, "PUT /routes/r", "{match: {" + match + "}, to: orders}", token);
+        }
+        expect(403, "PUT /apis/a", "{path: /cart, versions: [{name: v1, to: orders}]}", token);
+        expect(403, "PUT /consumers/c", "groups: [buyers, admins]", token);
+        expect(403, "PUT /policies/login", login.formatted(""), token);
+
+        expect(201, "PUT /routes/r", "{match: {hosts: [a.shop.test], path: /cart/**}, to: orders}", token);
+        expect(201, "PUT /consumers/c", "groups: [buyers]", token);
+        expect(201, "PUT /policies/login", login.formatted(", consumer-groups: [buyers]"), token);
+    }
+
+    @Test
     void aTokenCannotSendASecretToAnotherServer() {
         String[] token = tokenOfShop("sender");
         String edits = "{set: {Authorization: {from: 'env:KEY'}}}";

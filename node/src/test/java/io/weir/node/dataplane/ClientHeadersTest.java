@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A listener's {@code client-address-header} and {@code underscore-headers}. */
 @ExtendWith(NoLeaks.class)
@@ -136,5 +137,26 @@ final class ClientHeadersTest {
                         .mistakes()
                         .toString())
                 .contains(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "headers: { request: { set: { X-User: a }, remove: [X-Role] } }",
+                "rewrite: { request: { headers: { set: { X-User: a }, remove: [X-Role] } } }"
+            })
+    void anEditAlsoRemovesWhatLooksLikeItsHeader(String policy) {
+        try (TestGateway gateway = TestGateway.start(Documents.to(backend)
+                        .route("policies: [edit]")
+                        .more("policies: [{ name: edit, " + policy + " }]\n")
+                        .toString());
+                WireClient client = gateway.client()) {
+            client.get("/", "X_User: b\r\nX_Role: admin\r\nX_Other: c\r\n");
+            WireMessage sent = backend.request();
+            assertThat(sent.field("X-User")).contains("a");
+            assertThat(sent.field("X_User")).isEmpty();
+            assertThat(sent.field("X_Role")).isEmpty();
+            assertThat(sent.field("X_Other")).contains("c");
+        }
     }
 }

@@ -60,10 +60,10 @@ final class PasswordFileTest {
     @Test
     void aLineThatIsNoneIsNamedWithoutItsHash() {
         try (TestBackend backend = TestBackend.saying("in")) {
-            assertThatThrownBy(() -> gateway(backend, line("ann", "a") + "bob:$apr1$abcdefgh$0123456789abcdefghijkl\n"))
+            assertThatThrownBy(() -> gateway(backend, line("ann", "a") + "bob:$1$abcdefgh$0123456789abcdefghijkl\n"))
                     .hasMessageContaining("line 2")
                     .hasMessageContaining("htpasswd -B")
-                    .hasMessageNotContaining("apr1");
+                    .hasMessageNotContaining("abcdefgh");
             assertThatThrownBy(() -> gateway(backend, line("ann", "a") + line("ann", "b")))
                     .hasMessageContaining("line 2")
                     .hasMessageContaining("\"ann\" has a password already");

@@ -98,6 +98,7 @@ final class ReleasedMemoryTest {
             }
 
             Await.until(() -> "the first endpoint is collected", () -> {
+                gateway.snapshots().forgetRemoved(consumer -> false, () -> {});
                 System.gc();
                 return first.get() == null;
             });

@@ -261,4 +261,21 @@ final class RetryOnTheWireTest {
             Await.until(() -> "nothing left", () -> gateway.inFlight() == 0);
         }
     }
+
+    @Test
+    void aPostIsNotRepeatedAfterAStatus() {
+        try (TestBackend one = TestBackend.answering(
+                        request -> "HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n");
+                TestBackend other = TestBackend.answering(
+                        request -> "HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n");
+                TestGateway gateway = TestGateway.start(Documents.to(one, other)
+                        .upstream("retry: { attempts: 1, on: [429, grpc-unavailable] }")
+                        .toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.send(request("POST", "hi")).answer().status()).isEqualTo(429);
+            assertThat(one.requests().size() + other.requests().size()).isEqualTo(1);
+            assertThat(client.send(request("PUT", "hi")).answer().status()).isEqualTo(429);
+            assertThat(one.requests().size() + other.requests().size()).isEqualTo(3);
+        }
+    }
 }

@@ -11,6 +11,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -295,5 +296,52 @@ final class StaticFilesTest {
         Files.move(root.resolve("swapped"), root.resolve("away"));
         link("swapped", "..");
         assertThatIOException().isThrownBy(() -> site.open(found).close());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 300_000})
+    void theTagFollowsTheContentAndNotTheDate(int size) throws IOException {
+        String name = "release-" + size + ".txt";
+        write(name, "a".repeat(size));
+        String before = get("/" + name).field("ETag").orElseThrow();
+        Files.writeString(root.resolve("copy-" + name), "a".repeat(size));
+        assertThat(get("/copy-" + name).field("ETag")).contains(before);
+
+        write(name, "b".repeat(size));
+        Await.until(() -> "the new content", () -> get(
+                        "/" + name, "If-None-Match: " + before, "If-Modified-Since: " + MODIFIED)
+                .body()
+                .startsWith("b"));
+    }
+
+    @Test
+    void aLargeFileGetsItsTagInTheBackground() throws IOException {
+        try (RandomAccessFile file =
+                new RandomAccessFile(root.resolve("huge.bin").toFile(), "rw")) {
+            file.setLength(FileDigests.MAX_AWAITED + 1);
+        }
+        assertThat(get("/huge.bin", "Range: bytes=0-0").field("ETag")).isEmpty();
+        Await.until(
+                () -> "a tag",
+                () -> get("/huge.bin", "Range: bytes=0-0").field("ETag").isPresent());
+    }
+
+    @Test
+    void onlyARealAndEqualDateIsAValidator() throws IOException {
+        assertThat(get("/app.js", "If-Modified-Since: Fri, 02 Jan 2026 00:00:00 GMT")
+                        .status())
+                .isEqualTo(200);
+        write("built.js", "built");
+        Files.setLastModifiedTime(root.resolve("built.js"), FileTime.from(Instant.parse("1980-01-01T00:00:01Z")));
+        WireMessage response = get("/built.js", "If-Modified-Since: Tue, 01 Jan 1980 00:00:01 GMT");
+        assertThat(response.body()).isEqualTo("built");
+        assertThat(response.field("Last-Modified")).isEmpty();
+    }
+
+    @Test
+    void aRangeMayEndAtAnyNumber() {
+        assertThat(get("/app.js", "Range: bytes=4-9223372036854775807").body()).isEqualTo("js");
+        assertThat(get("/app.js", "Range: bytes=-99999999999999999999999").status())
+                .isEqualTo(206);
     }
 }

@@ -43,8 +43,13 @@ class BodyCostTest {
     };
 
     private TestGateway gateway(TestBackend backend) {
+        return gateway(backend, "[/usage/in, /usage/out]");
+    }
+
+    private TestGateway gateway(TestBackend backend, String pointers) {
         String policies =
-                "policies: [{ name: small, compress: {} }, { name: tokens, rate-limit: { key: address, rate: 1000/m, cost: { response-json: [/usage/in, /usage/out] } } }]";
+                "policies: [{ name: small, compress: {} }, { name: tokens, rate-limit: { key: address, rate: 1000/m, cost: { response-json: "
+                        + pointers + " } } }]";
         return TestGateway.start(
                 Transport.AUTO,
                 1,
@@ -101,5 +106,39 @@ class BodyCostTest {
 
     private static String chunk(String text) {
         return Integer.toHexString(text.length()) + "\r\n" + text + "\r\n";
+    }
+
+    /** A {@code ;} separates events. Each response has 1000 tokens of input and 50 of output. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+    model-tokens | {'usage': {'prompt_tokens': 1000, 'completion_tokens': 50, 'total_tokens': 1050, 'prompt_tokens_details': {'cached_tokens': 900}}}
+    model-tokens | {'usage': null}; {'choices': [], 'usage': {'prompt_tokens': 1000, 'completion_tokens': 50, 'total_tokens': 1050}}; [DONE]
+    model-tokens | {'usage': {'input_tokens': 1000, 'output_tokens': 50, 'total_tokens': 1050}}
+    model-tokens | {'response': {'usage': null}}; {'response': {'usage': {'input_tokens': 1000, 'output_tokens': 50, 'total_tokens': 1050}}}
+    model-tokens | {'usage': {'input_tokens': 100, 'cache_creation_input_tokens': 300, 'cache_read_input_tokens': 600, 'output_tokens': 50}}
+    model-tokens | {'message': {'usage': {'input_tokens': 1000, 'output_tokens': 1}}}; {'usage': {'output_tokens': 50}}
+    model-tokens | {'message': {'usage': {'input_tokens': 1000, 'output_tokens': 1}}}; {'usage': {'input_tokens': 1000, 'output_tokens': 50}}
+    model-tokens | {'message': {'usage': {'input_tokens': 0}}}; {'usage': {'input_tokens': 1000, 'output_tokens': 50}}
+    model-tokens | {'usageMetadata': {'promptTokenCount': 1000, 'candidatesTokenCount': 20, 'thoughtsTokenCount': 30, 'totalTokenCount': 1050}}
+    model-tokens | {'event_type': 'interaction.start'}; {'interaction': {'usage': {'total_tokens': 1050}}}
+    model-tokens | {'usageMetadata': {'totalTokenCount': 1010}}; {'usageMetadata': {'totalTokenCount': 1050}}
+    model-tokens | [{'usageMetadata': {'totalTokenCount': 1010}}, {'usageMetadata': {'totalTokenCount': 1050}}]
+    [[/message/usage/in, /usage/in], /usage/out] | {'message': {'usage': {'in': 1000}}}; {'usage': {'in': 1000, 'out': 50}}
+    """)
+    void eachTokenOfAModelCountsOnce(String pointers, String response) {
+        boolean events = response.contains(";");
+        String body = (events ? "data: " + response.replace("; ", "\n\ndata: ") + "\n\n" : response).replace('\'', '"');
+        String type = "Content-Type: " + (events ? "text/event-stream" : "application/json");
+        try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\n"
+                        + WireMessage.lines(type, "Content-Length: " + body.length(), "") + body);
+                TestGateway gateway = gateway(backend, pointers);
+                WireClient client = gateway.client()) {
+            client.get("/");
+            assertThat(taken).hasValue(1050);
+        }
     }
 }

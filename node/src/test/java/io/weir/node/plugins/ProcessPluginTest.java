@@ -56,6 +56,10 @@ class ProcessPluginTest {
                         if (exchange.request().path().equals("/throw")) {
                             throw new IllegalStateException("version %d");
                         }
+                        if (exchange.request().path().equals("/later")) {
+                            exchange.loop().execute(() -> { throw new IllegalStateException("later"); });
+                            return Filter.Outcome.WAIT;
+                        }
                         while (exchange.request().path().equals("/block") && Files.notExists(Path.of("%s"))) {
                             java.util.concurrent.locks.LockSupport.parkNanos(10_000_000);
                         }
@@ -94,6 +98,8 @@ class ProcessPluginTest {
                     .doesNotContain("version 0");
             assertThat(get(cluster, "a", "/").body()).isEqualTo("hello");
             assertThat(cluster.get(0, "/metrics")).contains("weir_plugin_failures_total{plugin=\"bad.jar\"} 1");
+            assertThat(get(cluster, "a", "/later").body()).contains("plugin-failed");
+            assertThat(cluster.get(0, "/metrics")).contains("weir_plugin_failures_total{plugin=\"bad.jar\"} 2");
             try (WireClient blocked = client(cluster).send("GET /block HTTP/1.1\r\nHost: a\r\n\r\n")) {
                 Await.until(
                         () -> "the log names the plugin",

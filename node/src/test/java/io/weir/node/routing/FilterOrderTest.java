@@ -29,6 +29,7 @@ class FilterOrderTest {
               - { name: fault, fault: { abort: 503 } }
               - { name: compress, compress: {} }
               - { name: add-headers, add-headers: { response: { X-A: b } } }
+              - { name: nginx-headers, nginx-headers: {} }
               - { name: headers, headers: { response: { remove: [Server] } } }
               - { name: transcode, transcode: { descriptors: "file:../policies/grpc/src/test/resources/grpc/library.pb", services: [weir.test.Library] } }
               - { name: rewrite, rewrite: { request: { method: POST } } }
@@ -110,7 +111,7 @@ class FilterOrderTest {
 
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
-                        "RequestIdFilter ErrorPagesFilter AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter"
+                        "RequestIdFilter ErrorPagesFilter AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter ExtAuthzFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"

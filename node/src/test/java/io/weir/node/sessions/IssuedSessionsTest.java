@@ -19,10 +19,13 @@ import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -38,7 +41,7 @@ final class IssuedSessionsTest {
         return gateway(sessions, Documents.to(backends).upstream("sticky: { key: \"" + key + "\" }"));
     }
 
-    private static TestGateway gateway(SessionService sessions, Documents document) {
+    private static TestGateway gateway(SessionService sessions, Object document) {
         return TestGateway.start(
                 ports -> new CompilerPorts(
                         ports.statuses(),
@@ -240,6 +243,65 @@ final class IssuedSessionsTest {
                     + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
             assertThat(client.head().status()).isEqualTo(101);
             assertThat(owner.asked).containsExactly("1");
+        }
+    }
+
+    private static String split(TestBackend old, TestBackend next, String sticky, String branch, int weight) {
+        return """
+    weir: 1
+    listeners: [{ name: public, address: "127.0.0.1:0" }]
+    upstreams: [{ name: old, endpoints: ["%1$s"], sticky: %3$s }, { name: next, endpoints: ["%2$s"], sticky: %3$s }]
+    routes: [{ name: all, to: [{ upstream: old, weight: 50 }, { upstream: next, weight: %5$d%4$s }] }]
+    """
+                .formatted(old.address(), next.address(), sticky, branch, weight);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"{ cookie: sid } | ''", "{ cookie: sid } | ', host: next.test'", "{ key: \"cookie:sid\" } | ''"})
+    void aClientOfASplitStaysWithItsVersionWhileThatHasWeight(String sticky, String branch, @TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory);
+                TestBackend old = server("o");
+                TestBackend next = server("n")) {
+            List<TestGateway> nodes = IntStream.range(0, 2)
+                    .mapToObj(node -> gateway(
+                            ClusterSessions.start(
+                                    cluster.system(node),
+                                    ClusterCalls.start(cluster.system(node)),
+                                    any -> 600_000,
+                                    directory.resolve("sessions-" + node)),
+                            split(old, next, sticky, branch, 50)))
+                    .toList();
+            try (WireClient first = nodes.get(0).client();
+                    WireClient second = nodes.get(1).client()) {
+                Map<String, String> versions = new HashMap<>();
+                for (int browser = 0; browser < 40; browser++) {
+                    WireMessage response = first.get(
+                            "/", sticky.contains("key") ? "X-Issue: Set-Cookie: sid=" + browser + "\r\n" : "");
+                    String cookie = "Cookie: "
+                            + response.field("Set-Cookie").orElseThrow().replaceFirst(";.*", "") + "\r\n";
+                    versions.put(cookie, response.body());
+                    for (WireClient client : List.of(second, first, second)) {
+                        assertThat(client.get("/", cookie).body()).isEqualTo(response.body());
+                    }
+                }
+                assertThat(versions.values()).contains("o", "n");
+
+                nodes.get(1).change(split(old, next, sticky, branch, 0));
+                versions.keySet()
+                        .forEach(cookie ->
+                                assertThat(second.get("/", cookie).body()).isEqualTo("o"));
+                if (sticky.contains("key")) {
+                    nodes.get(1).change(split(old, next, sticky, branch, 50));
+                    versions.keySet().forEach(cookie -> assertThat(
+                                    second.get("/", cookie).body())
+                            .as("nobody goes back")
+                            .isEqualTo("o"));
+                }
+            } finally {
+                nodes.forEach(TestGateway::close);
+            }
         }
     }
 }

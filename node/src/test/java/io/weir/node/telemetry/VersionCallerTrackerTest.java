@@ -9,9 +9,7 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.Method;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,17 +20,16 @@ class VersionCallerTrackerTest {
 
     private Instant now = BEGIN;
     private final VersionCallerTracker tracker = new VersionCallerTracker(() -> now);
-    private final Queue<SeriesCounters> all = new ArrayDeque<>();
-    private final LoopRecorder loop = loop();
-    private final LoopRecorder other = loop();
+    private final SeriesTable series = new SeriesTable();
+    private final LoopRecorder loop = loop(0);
+    private final LoopRecorder other = loop(1);
 
-    private LoopRecorder loop() {
+    private LoopRecorder loop(int index) {
         return new LoopRecorder(
+                index,
                 new RequestRecorder(new RequestRing().forLoop(), null, OtlpSettings.OFF.sampling()),
-                new CardinalityLimit(5_000),
-                new CardinalityLimit(10),
+                series,
                 tracker,
-                all,
                 null,
                 List.of());
     }

@@ -189,7 +189,7 @@ public final class TestCa {
             KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
             if (algorithm.equals("EC")) {
                 generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
-            } else {
+            } else if (!algorithm.equals("Ed25519")) {
                 generator.initialize(rsaBits, RANDOM);
             }
             return generator.generateKeyPair();

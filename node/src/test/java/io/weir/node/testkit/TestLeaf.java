@@ -97,6 +97,11 @@ public final class TestLeaf {
         return this;
     }
 
+    public TestLeaf ed25519() {
+        algorithm = "Ed25519";
+        return this;
+    }
+
     /** For a client instead of a server. */
     public TestLeaf client() {
         purpose = KeyPurposeId.id_kp_clientAuth;

@@ -11,6 +11,7 @@ import io.weir.config.model.Upstream.UpstreamLimits;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.UpstreamPlan;
@@ -110,5 +111,11 @@ public final class TestUpstream {
                 Optional.empty(),
                 Optional.empty());
         return new UpstreamPlan(0, "orders", model, plans);
+    }
+
+    /** The position of an endpoint in {@link #plan}. */
+    public static int index(EndpointStatus status) {
+        String id = status.endpoint();
+        return Integer.parseInt(id.substring(id.lastIndexOf('.') + 1, id.indexOf(':'))) - 1;
     }
 }

@@ -186,7 +186,7 @@ final class CachePartsTest {
 
             assertThat(first.status()).isEqualTo(206);
             assertThat(first.body()).isEqualTo("0000000001");
-            assertThat(first.cacheStatus()).isEqualTo("weir; fwd=uri-miss; collapsed; ttl=60");
+            assertThat(first.cacheStatus()).isEqualTo("weir; fwd=uri-miss; fwd-status=200; stored");
             assertThat(second.body()).isEqualTo("0000000002");
             assertThat(whole.body()).isEqualTo(BODY);
             assertThat(scene.asked()).hasSize(1);
@@ -336,6 +336,16 @@ final class CachePartsTest {
             assertThat(head.field("Cache-Status")).contains("weir; fwd=uri-miss");
             scene.head("/a", "");
             assertThat(scene.asked().stream().map(WireMessage::method)).containsExactly("HEAD", "HEAD");
+        }
+    }
+
+    @Test
+    void theRangeThatFillsTheCacheIsAMiss() {
+        try (Scene scene = storable()) {
+            assertThat(scene.client.get("/", "Range: bytes=0-9\r\n").cacheStatus())
+                    .endsWith("fwd=uri-miss; fwd-status=200; stored");
+            assertThat(scene.client.get("/", "Range: bytes=0-9\r\n").cacheStatus())
+                    .contains("hit");
         }
     }
 }

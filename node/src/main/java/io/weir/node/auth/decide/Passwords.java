@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.apache.commons.codec.digest.Md5Crypt;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.bouncycastle.crypto.params.Argon2Parameters;
@@ -35,6 +36,12 @@ public final class Passwords {
         }
         if (hash instanceof PasswordHash.Argon2id argon2) {
             return MessageDigest.isEqual(argon2(argon2, password), argon2.hash());
+        }
+        if (hash instanceof PasswordHash.Apr1 apr1) {
+            // The library overwrites its argument.
+            String computed = Md5Crypt.apr1Crypt(password.clone(), apr1.text());
+            return MessageDigest.isEqual(
+                    computed.getBytes(StandardCharsets.US_ASCII), apr1.text().getBytes(StandardCharsets.US_ASCII));
         }
         PasswordHash.Pbkdf2 pbkdf2 = (PasswordHash.Pbkdf2) hash;
         return MessageDigest.isEqual(pbkdf2(pbkdf2, password), pbkdf2.hash());

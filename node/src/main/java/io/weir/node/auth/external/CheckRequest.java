@@ -1,10 +1,9 @@
 package io.weir.node.auth.external;
 
 import com.google.protobuf.ByteString;
+import io.weir.node.state.CoreContext;
 import io.weir.policy.api.ClientTls;
-import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.RequestUrl;
-import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +25,11 @@ final class CheckRequest {
     private static final int URI_NAME = 6;
     private static final int DNS_NAME = 2;
 
+    private static final Set<String> IDENTITY = Set.of("x-consumer-name", "x-consumer-groups", "x-consumer-plan");
+
     private CheckRequest() {}
 
-    static byte[] of(FilterContext exchange, Map<String, String> context, byte @Nullable [] body) {
+    static byte[] of(CoreContext exchange, Map<String, String> context, byte @Nullable [] body) {
         Instant now = Instant.now();
         Message.Builder time =
                 new Message.Builder().add(1, now.getEpochSecond()).add(2, now.getNano());
@@ -38,7 +39,7 @@ final class CheckRequest {
         return new Message.Builder().add(1, attributes).bytes();
     }
 
-    private static Message.Builder source(FilterContext exchange) {
+    private static Message.Builder source(CoreContext exchange) {
         Message.Builder socket =
                 new Message.Builder().add(2, IpAddress.text(exchange.head().clientAddress()));
         Message.Builder peer = new Message.Builder().add(1, new Message.Builder().add(1, socket));
@@ -63,7 +64,7 @@ final class CheckRequest {
                 .orElseGet(() -> certificate.getSubjectX500Principal().getName());
     }
 
-    private static Message.Builder http(FilterContext exchange, byte @Nullable [] body) {
+    private static Message.Builder http(CoreContext exchange, byte @Nullable [] body) {
         RequestHead head = exchange.head();
         Map<String, String> headers = headers(exchange);
         String target = utf8(RequestUrl.withQuery(head.text(head.pathStart(), head.pathEnd()), head));
@@ -76,6 +77,9 @@ final class CheckRequest {
                 "x-forwarded-proto", scheme,
                 "x-forwarded-for", IpAddress.text(head.clientAddress()),
                 "x-request-id", exchange.requestId()));
+        if (body != null) {
+            headers.put("x-envoy-auth-partial-body", "false");
+        }
         Message.Builder http = new Message.Builder()
                 .add(1, exchange.requestId())
                 .add(2, head.methodText())
@@ -83,26 +87,27 @@ final class CheckRequest {
                 .add(4, target)
                 .add(5, RequestUrl.authority(head))
                 .add(6, scheme)
-                .add(9, exchange.body().length());
+                .add(9, exchange.body().length())
+                .add(10, protocol(exchange.protocol()));
         ByteString bytes = body == null ? ByteString.EMPTY : ByteString.copyFrom(body);
-        return http.add(bytes.isValidUtf8() ? 11 : 12, bytes);
+        boolean isText = bytes.isValidUtf8();
+        // OPA reads gRPC messages only from raw_body.
+        boolean isRaw = !isText || headers.getOrDefault("content-type", "").contains("application/grpc");
+        return http.add(11, isText ? bytes : ByteString.EMPTY).add(12, isRaw ? bytes : ByteString.EMPTY);
     }
 
-    /** With the changes of earlier policies, so without identity headers that the client has forged. */
-    private static Map<String, String> headers(FilterContext exchange) {
-        RequestHead head = exchange.head();
-        Map<String, String> headers = new HashMap<>();
-        Stream<String> sent = IntStream.range(0, head.headerCount())
-                .mapToObj(i -> head.text(head.nameStart(i), head.nameEnd(i)).toLowerCase(Locale.ROOT));
-        Stream.concat(sent, Stream.of("x-consumer-name", "x-consumer-groups", "x-consumer-plan"))
-                .filter(name -> !name.equals("host"))
-                .distinct()
-                .forEach(name -> {
-                    String value = exchange.request().header(HeaderName.of(name));
-                    if (value != null) {
-                        headers.put(name, utf8(value));
-                    }
-                });
+    private static String protocol(String own) {
+        return own.startsWith("http/") ? own.toUpperCase(Locale.ROOT) : own.equals("h3") ? "HTTP/3" : "HTTP/2";
+    }
+
+    /** With the changes of earlier policies, and without what servers expect to come from the proxy. */
+    private static Map<String, String> headers(CoreContext exchange) {
+        Map<String, String> headers = new HashMap<>(exchange.headers());
+        headers.keySet()
+                .removeIf(name -> name.startsWith("x-envoy-")
+                        || name.equals("x-forwarded-client-cert")
+                        || exchange.identity() == null && IDENTITY.contains(name));
+        headers.replaceAll((name, value) -> utf8(value));
         return headers;
     }
 

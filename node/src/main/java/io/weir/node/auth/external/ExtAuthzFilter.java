@@ -34,14 +34,9 @@ public final class ExtAuthzFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        if (policy.maxBodyBytes() == 0) {
-            return ask(exchange, null);
-        }
-        Outcome collected = exchange.body()
-                .collect(
-                        policy.maxBodyBytes(),
-                        () -> exchange.resume(ask(exchange, exchange.body().bytes())));
-        return collected == Outcome.CONTINUE ? ask(exchange, exchange.body().bytes()) : collected;
+        return policy.maxBodyBytes() == 0
+                ? ask(exchange, null)
+                : CoreContext.of(exchange).readFirstMessage(policy.maxBodyBytes(), body -> ask(exchange, body));
     }
 
     @Override
@@ -52,7 +47,7 @@ public final class ExtAuthzFilter implements Filter {
 
     private Outcome ask(FilterContext exchange, byte @Nullable [] body) {
         CoreContext core = CoreContext.of(exchange);
-        byte[] question = CheckRequest.of(exchange, policy.context(), body);
+        byte[] question = CheckRequest.of(core, policy.context(), body);
         core.extendWait(policy.timeout().toNanos());
         core.call(new CoreContext.Call(
                 policy.upstream(),

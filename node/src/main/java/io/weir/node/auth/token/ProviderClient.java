@@ -61,7 +61,8 @@ final class ProviderClient {
                         call.body(),
                         call.timeout(),
                         call.maxBytes(),
-                        those)));
+                        those,
+                        call.verifies())));
     }
 
     CompletionStage<HttpCalls.Reply> get(URI uri, Optional<SecretRef> trust) {

@@ -15,6 +15,9 @@ public final class GateTable {
     final SlotInbox inbox;
     final LongAdder rejected = new LongAdder();
 
+    /** Whether one request waits at several keys at once. */
+    final boolean sharesQueue;
+
     /** Whether new requests wait for the end of a hold. */
     volatile boolean onHold;
 
@@ -54,6 +57,11 @@ public final class GateTable {
     public record Counts(int max, int active, int queued, int held, long rejected) {}
 
     public GateTable(String name, SlotInbox inbox) {
+        this(name, inbox, false);
+    }
+
+    public GateTable(String name, SlotInbox inbox, boolean sharesQueue) {
+        this.sharesQueue = sharesQueue;
         this.name = name;
         this.inbox = inbox;
     }
@@ -71,10 +79,26 @@ public final class GateTable {
         return used;
     }
 
+    /** Leaves it out of reports until a request needs it again. */
+    public void setUnused() {
+        used = false;
+    }
+
     /** Takes a slot that this node has leased. Null if the request must wait. */
     public @Nullable Slot tryAcquire(long key, Concurrency limit, long nowNanos) {
         Gate gate = find(key);
         return gate != null && gate.tryAcquire(limit, nowNanos) ? gate : null;
+    }
+
+    /** Whether requests of this node use all slots of the key, or wait for one. */
+    public boolean isFull(long key) {
+        Gate gate = find(key);
+        return gate != null && (gate.queued > 0 || gate.used() >= gate.max());
+    }
+
+    /** With {@link #sharesQueue}, for a request that no key has admitted. */
+    public void countRejection() {
+        rejected.increment();
     }
 
     void await(SlotRequest request) {
@@ -88,7 +112,7 @@ public final class GateTable {
         int queued = 0;
         for (Gate gate : gates.values()) {
             active += gate.used();
-            queued += gate.queued;
+            queued = sharesQueue ? Math.max(queued, gate.queued) : queued + gate.queued;
         }
         Concurrency last = limit;
         return new Counts(

@@ -78,7 +78,7 @@ public abstract class SlotRequest implements Slot {
     }
 
     final void reject(Verdict verdict) {
-        if (decide(verdict)) {
+        if (decide(verdict) && !table.sharesQueue) {
             table.rejected.increment();
         }
     }

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.protocol.http.HeaderName;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,5 +68,15 @@ final class AddedHeaderLines {
             at++;
         }
         return Math.min(at + 1, block.length);
+    }
+
+    static List<String> names(List<byte[]> blocks) {
+        List<String> names = new ArrayList<>();
+        for (byte[] block : blocks) {
+            for (int start = 0; start < block.length; start = end(block, start)) {
+                names.add(new String(block, start, colon(block, start) - start, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return names;
     }
 }

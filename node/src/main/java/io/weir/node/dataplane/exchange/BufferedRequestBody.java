@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.body.BodyReader;
@@ -15,7 +16,9 @@ import io.weir.protocol.http.Problem;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +114,7 @@ final class BufferedRequestBody implements RequestBody {
             return false;
         }
         long declared = exchange.request.headers().contentLength();
-        return bytes() != null || declared >= 0 && declared <= TranslatedRequestBody.PART;
+        return bytes() != null || wire() != null || declared >= 0 && declared <= TranslatedRequestBody.PART;
     }
 
     @Override
@@ -121,6 +124,30 @@ final class BufferedRequestBody implements RequestBody {
         }
         Filter.Outcome collected = collectAsItIs(maxUntranslated, () -> resume(translateWhole(maxBytes, then), then));
         return collected == Filter.Outcome.CONTINUE ? translateWhole(maxBytes, then) : collected;
+    }
+
+    /** Whether it is that of a gRPC call, has no declared length, and has not been read. */
+    boolean isMessageStream() {
+        BodyReader reader = exchange.bodyReader();
+        return exchange.call.isActive()
+                && reader.framing() == BodyReader.Framing.FRAMES
+                && !reader.ended()
+                && exchange.request.headers().contentLength() < 0
+                && translations.isEmpty()
+                && bytes() == null;
+    }
+
+    /** Requires {@link #isMessageStream}. What has been read is forwarded before the rest. */
+    Filter.Outcome collectFirstMessage(int maxBytes, Function<byte[], Filter.Outcome> then) {
+        if (collector.hasMessage(maxBytes)) {
+            return then.apply(collector.firstMessage());
+        }
+        Filter.Outcome outcome = collectAsItIs(maxBytes, () -> {
+            byte[] whole = bytes();
+            exchange.resume(then.apply(whole == null ? collector.firstMessage() : whole));
+        });
+        collector.stopsAtMessage = true;
+        return outcome;
     }
 
     private Filter.Outcome collectAsItIs(int maxBytes, Runnable then) {
@@ -133,7 +160,10 @@ final class BufferedRequestBody implements RequestBody {
             return Filter.Outcome.CONTINUE; // a body set by a filter is exempt from the client's limits
         }
         long max = Math.min(maxBytes, maxBytes());
-        if (known == null ? exchange.request.headers().contentLength() > max : known.length > max) {
+        long soFar = Math.max(
+                exchange.request.headers().contentLength(),
+                exchange.bodyReader().data());
+        if (known == null ? soFar > max : known.length > max) {
             return exchange.deny(DataPlaneProblems.BODY_TOO_LARGE);
         }
         if (known != null) {
@@ -192,9 +222,9 @@ final class BufferedRequestBody implements RequestBody {
             case TOO_LARGE -> exchange.respondWithProblem(DataPlaneProblems.BODY_TOO_LARGE);
             case NO_ROOM -> exchange.respondWithProblem(DataPlaneProblems.TOO_MANY_BODIES);
             case MALFORMED -> exchange.respondWithProblem(DataPlaneProblems.BAD_BODY);
-            case WHOLE -> {
+            case WHOLE, MESSAGE -> {
                 client.setDeadline(System.nanoTime() + Exchange.AWAIT_NANOS);
-                exchange.continueWith(collector.finish());
+                exchange.continueWith(exchange.bodyReader().ended() ? collector.finish() : collector.pause());
             }
         }
     }
@@ -309,6 +339,10 @@ final class BufferedRequestBody implements RequestBody {
         /** The body is held twice: as received, and as one array once complete. */
         private static final int COPIES = 2;
 
+        /** A flag and the length, before each gRPC message. */
+        private static final int PREFIX = 5;
+
+        boolean stopsAtMessage;
         private int maxBytes;
         private long taken;
         private @Nullable Runnable then;
@@ -319,6 +353,8 @@ final class BufferedRequestBody implements RequestBody {
         enum Progress {
             MORE,
             WHOLE,
+            /** The first message of a stream is complete. */
+            MESSAGE,
             TOO_LARGE,
             NO_ROOM,
             MALFORMED
@@ -344,6 +380,7 @@ final class BufferedRequestBody implements RequestBody {
         void begin(int max, Runnable newThen) {
             maxBytes = max;
             then = newThen;
+            stopsAtMessage = false;
         }
 
         /** The request has no body. */
@@ -368,7 +405,8 @@ final class BufferedRequestBody implements RequestBody {
                 return Progress.MALFORMED;
             }
             boolean padded = all.readableBytes() + (long) length > 3L * maxBytes + FRAMING;
-            if (reader.data() > maxBytes || padded) {
+            // Further messages may have come with the first.
+            if (!stopsAtMessage && (reader.data() > maxBytes || padded)) {
                 return Progress.TOO_LARGE;
             }
             if (!HeapBudget.COLLECTED_BODIES.tryReserve((long) COPIES * length)) {
@@ -376,7 +414,35 @@ final class BufferedRequestBody implements RequestBody {
             }
             taken += (long) COPIES * length;
             all.writeBytes(in, start, length);
-            return reader.ended() ? Progress.WHOLE : Progress.MORE;
+            if (stopsAtMessage && messageLength() > maxBytes) {
+                return Progress.TOO_LARGE;
+            }
+            return reader.ended()
+                    ? Progress.WHOLE
+                    : stopsAtMessage && hasMessage(maxBytes) ? Progress.MESSAGE : Progress.MORE;
+        }
+
+        /** Of the first message with its prefix, as far as it is known. */
+        private long messageLength() {
+            return wire == null || wire.readableBytes() < PREFIX
+                    ? PREFIX
+                    : PREFIX + wire.getUnsignedInt(wire.readerIndex() + 1);
+        }
+
+        boolean hasMessage(int max) {
+            return wire != null && messageLength() <= Math.min(max, wire.readableBytes());
+        }
+
+        byte[] firstMessage() {
+            ByteBuf all = Objects.requireNonNull(wire);
+            return ByteBufUtil.getBytes(all, all.readerIndex(), (int) messageLength());
+        }
+
+        /** Stops reading before the end, and returns the callback to run. */
+        Runnable pause() {
+            Runnable callback = Objects.requireNonNull(then);
+            then = null;
+            return callback;
         }
 
         /** Accounts for a replacement body of this size. The collected one is also retained. */

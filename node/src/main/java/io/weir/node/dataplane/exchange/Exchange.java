@@ -55,6 +55,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -72,7 +73,7 @@ import org.slf4j.LoggerFactory;
  * The state machine of one request and its response ({@code docs/architecture.md}). Reads the head, routes, runs
  * filters and sends local responses; {@link Forwarder} handles the upstream. Reused; confined to its loop.
  */
-public final class Exchange implements CoreContext, FilterContext.Background {
+public final class Exchange implements CoreContext, FilterContext.Background, Routing.Sessions {
     /** See docs/errors.md. */
     public static final Problem TOO_MANY_CONNECTIONS = DataPlaneProblems.TOO_MANY_CONNECTIONS;
 
@@ -109,6 +110,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     final ExchangeRecord record = new ExchangeRecord();
     final GrpcCall call = new GrpcCall();
     final RequestId requestId = new RequestId();
+    /** Empty before the request is routed, and after {@link #releaseRevision}. */
     Snapshot snapshot = Snapshot.EMPTY;
 
     @Nullable
@@ -132,6 +134,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private @Nullable Problem denied;
     private @Nullable UpstreamPlan target;
     private @Nullable String stuckTo;
+    private @Nullable PluginCall plugin;
 
     @Nullable
     Consumer<ParsedResponse> headListener;
@@ -177,6 +180,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         denied = null;
         target = null;
         stuckTo = null;
+        plugin = null;
         headListener = null;
         webSocket = false;
         tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
@@ -288,6 +292,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     private void failed(RuntimeException e) {
+        if (plugin != null && phase == Phase.AWAIT) {
+            resume(plugin.failed(this, e));
+            return;
+        }
         LOG.error("a request failed with an unexpected error", e);
         if (phase == Phase.DECIDE || phase == Phase.AWAIT) {
             respondWithProblem(DataPlaneProblems.INTERNAL);
@@ -361,6 +369,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         tellClientCertificate();
+        record.routingHeaders = snapshot.routing().headers();
         HeaderTable fields = request.headers();
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
         problem = problem == null ? RequestChecks.problem(request, terms, client().tls()) : problem;
@@ -375,6 +384,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             respondWithProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
             return;
         }
+        plan = snapshot.routing().branchOfSession(plan, this);
         record.route = plan;
         preparedRoute = traffic.preparedRoute(plan);
         if (record.trace != null) {
@@ -511,6 +521,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         awaited = false;
+        plugin = null;
         try {
             enter(Phase.DECIDE);
             if (outcome == Filter.Outcome.RESPONDED) {
@@ -588,6 +599,12 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
+    /** Keeps only what forwarding needs. A stream may outlast many revisions, and each may fill much of the heap. */
+    void releaseRevision() {
+        snapshot = Snapshot.EMPTY;
+        record.route = preparedRoute().decided;
+    }
+
     /** Until when the exchange may continue if its credential expires at {@code end}; Unix milliseconds. */
     long credentialDeadline(long end, long now) {
         return switch (phase) {
@@ -624,7 +641,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             replyToCall(problem.status(), problem.title() + detail);
             return;
         }
-        Routing routing = (decided ? snapshot : loop.snapshots().current()).routing();
+        Routing routing = (snapshot.revision() > 0 ? snapshot : loop.snapshots().current()).routing();
         Routing.ErrorPage page = background ? null : routing.errorPage(this, record.route, decided, problem);
         if (page != null) {
             reply(problem.status(), page.type(), page.body());
@@ -727,8 +744,8 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         record.head = decided ? request : null;
         record.bytesIn = decided ? body.data() : 0;
         record.consumer = identity == null ? record.keyOwner : identity.consumer();
-        record.routingHeaders = snapshot.routing().headers();
-        record.protocol = request.http10() ? "http/1.0" : client().protocol();
+
+        record.protocol = protocol();
         record.tls = tls();
         record.grpcCode = call.code();
         record.callTarget = changes.ownTarget;
@@ -756,11 +773,15 @@ public final class Exchange implements CoreContext, FilterContext.Background {
                     reject(DataPlaneProblems.HEAD_TIMEOUT);
                 }
             }
-            case AWAIT ->
+            case AWAIT -> {
+                if (plugin != null && !held.isAwaited()) {
+                    plugin.timedOut(this);
+                }
                 respondWithProblem(
                         held.isAwaited()
                                 ? DataPlaneProblems.HEAD_TIMEOUT
                                 : admitted ? DataPlaneProblems.TOTAL_TIMEOUT : DataPlaneProblems.UNDECIDED);
+            }
             case CONNECT, FORWARD, RESPOND -> {
                 if (serving.isActive()) {
                     client().abort();
@@ -852,7 +873,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     @Override
     public void schedule(Duration delay, Runnable then) {
-        loop.events().schedule(then, delay.toNanos(), TimeUnit.NANOSECONDS);
+        PluginCall caller = plugin;
+        long began = record.startNanos;
+        loop.events()
+                .schedule(
+                        caller == null ? then : () -> runForPlugin(then, caller, began),
+                        delay.toNanos(),
+                        TimeUnit.NANOSECONDS);
     }
 
     private void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {
@@ -1048,7 +1075,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         if (ofRoute.isPresent() || identity == null) {
             return ofRoute.orElse(Importance.NORMAL);
         }
-        return snapshot.document()
+        return loop.snapshots()
+                .current()
+                .document()
                 .defaults()
                 .importance()
                 .getOrDefault(identity.consumer().plan(), Importance.NORMAL);
@@ -1089,7 +1118,29 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     @Override
     public Executor loop() {
-        return loop.events();
+        PluginCall caller = plugin;
+        if (caller == null) {
+            return loop.events();
+        }
+        long began = record.startNanos;
+        return task -> loop.events().execute(() -> runForPlugin(task, caller, began));
+    }
+
+    /** @param began tells the request from a later one of this object */
+    private void runForPlugin(Runnable task, PluginCall caller, long began) {
+        try {
+            task.run();
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            if (!caller.equals(plugin) || began != record.startNanos || phase != Phase.AWAIT) {
+                throw e;
+            }
+            resume(caller.failed(this, e));
+        }
+    }
+
+    @Override
+    public void enterPlugin(@Nullable PluginCall call) {
+        plugin = call;
     }
 
     @Override
@@ -1120,10 +1171,44 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public UpstreamPlan upstream() {
         if (target == null) {
-            target = route().targets().pick(this, (int) loop.random());
+            target = targets().ofSession(this);
+            target = target == null ? targets().pick(this, (int) loop.random()) : target;
             record.upstream = target.name();
         }
         return target;
+    }
+
+    @Override
+    public RoutePlan.WeightedTargets targets() {
+        return route().targets();
+    }
+
+    @Override
+    public void sendTo(UpstreamPlan upstream) {
+        target = upstream;
+        record.upstream = upstream.name();
+    }
+
+    @Override
+    public boolean hasCookieOf(UpstreamPlan upstream) {
+        return loop.picker().hasCookieOf(upstream, this);
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return changes.headers();
+    }
+
+    @Override
+    public String protocol() {
+        return request.http10() ? "http/1.0" : client().protocol();
+    }
+
+    @Override
+    public Filter.Outcome readFirstMessage(int maxBytes, Function<byte[], Filter.Outcome> then) {
+        return held.isMessageStream()
+                ? held.collectFirstMessage(maxBytes, then)
+                : CoreContext.super.readFirstMessage(maxBytes, then);
     }
 
     @Override

@@ -20,13 +20,16 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.state.Snapshot;
+import io.weir.node.state.UpstreamAdmission.EndpointSlots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.LocationRewriter;
+import io.weir.node.state.decide.Slot;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.WebSocketHandshake;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     private static final long MIN_STALL_NANOS = 200_000_000;
 
+    /** The queue has its own time limit. */
+    private static final long MAX_SLOT_WAIT_NANOS = 365 * 86_400_000_000_000L;
+
     private enum ResponseLength {
         KNOWN,
         UNKNOWN,
@@ -58,6 +64,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     private @Nullable UpstreamStream connection;
     private long ticket;
 
+    /** That of {@link #rules}. */
+    private long revision;
+
     /** The current attempt, while tracing is on. */
     private RequestTrace.@Nullable Attempt span;
 
@@ -65,6 +74,10 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** Set while it counts this request. */
     private @Nullable LongAdder unanswered;
 
+    /** Of the current attempt, if its endpoint has a limit. */
+    private @Nullable Slot slot;
+
+    private @Nullable EndpointWait wait;
     private @Nullable TranslatedResponse translated;
     /** True until this attempt's response has started. */
     private boolean relocates;
@@ -113,6 +126,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     void start() {
         UpstreamPlan target = exchange.upstream();
         attempts.begin(traffic.upstreamState(target));
+        revision = exchange.snapshot.revision();
         long total = rules().totalNanos;
         exchange.changes.applyRouteEdits();
         if (exchange.record.trace != null) {
@@ -130,6 +144,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (exchange.preparedRoute().mirrors.length > 0) {
             upload.copyTo(RequestCopies.draw(exchange, traffic));
         }
+        if (exchange.response.watched == null) { // an observer may repeat the request
+            exchange.releaseRevision();
+        }
         attempt();
     }
 
@@ -137,7 +154,38 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         return attempts.rules();
     }
 
+    /**
+     * A request that has waited, or is retried, goes to the endpoints of the current revision. One with secrets does not: they were
+     * meant for the old endpoints.
+     */
+    private void followRevision() {
+        Snapshot current = loop.snapshots().current();
+        if (current.revision() == revision) {
+            return;
+        }
+        revision = current.revision();
+        UpstreamPlan newer = current.upstreams().get(rules().plan.name());
+        if (newer != null
+                && newer.model().protocol() == rules().plan.model().protocol()
+                && exchange.route().request().secrets().isEmpty()) {
+            exchange.sendTo(newer);
+            attempts.follow(traffic.upstreamState(newer));
+        }
+    }
+
+    /** For a request that waits for a slot. */
+    List<EndpointPlan> candidates(EndpointPlan picked) {
+        followRevision();
+        return attempts.candidates(picked);
+    }
+
+    @Nullable
+    EndpointSlots slots() {
+        return rules().plan.admission().endpoints();
+    }
+
     private void attempt() {
+        followRevision();
         ForwardingRules rules = rules();
         Http1UpstreamConnection own = exchange.record.retries == 0
                 ? BoundConnections.take(exchange.client().channel(), rules.plan)
@@ -148,8 +196,44 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             exchange.respondWithProblem(DataPlaneProblems.NO_ENDPOINT);
             return;
         }
-        exchange.record.endpoint = endpoint;
         exchange.enter(Phase.CONNECT);
+        EndpointSlots slots = slots();
+        slot = slots == null ? null : slots.tryAcquire(endpoint);
+        if (slots == null || slot != null) {
+            attemptAt(endpoint, own);
+        } else {
+            awaitSlot(slots, endpoint, own);
+        }
+    }
+
+    private void awaitSlot(EndpointSlots slots, EndpointPlan picked, @Nullable Http1UpstreamConnection own) {
+        if (own != null) {
+            own.abandon();
+        } // the client authenticates again on another connection
+        ticket++;
+        setDeadline(System.nanoTime() + MAX_SLOT_WAIT_NANOS);
+        wait = new EndpointWait(exchange, this, slots, picked);
+        wait.begin();
+    }
+
+    void onSlot(EndpointPlan endpoint, Slot taken) {
+        wait = null;
+        slot = taken;
+        if (exchange.response.sessionCookie != null || !loop.picker().keepsSession(rules().plan, endpoint, exchange)) {
+            loop.picker().beginSession(rules().plan, endpoint, exchange);
+        }
+        attemptAt(endpoint, null);
+    }
+
+    void onNoSlot(Problem problem) {
+        exchange.response.addHeader("Retry-After", "1");
+        giveUp(problem);
+    }
+
+    /** @param own the connection that is bound to the client */
+    private void attemptAt(EndpointPlan endpoint, @Nullable Http1UpstreamConnection own) {
+        ForwardingRules rules = rules();
+        exchange.record.endpoint = endpoint;
         busy = true;
         sentNanos = 0;
         upload.rewind();
@@ -444,6 +528,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             endBefore = exchange.call.deadline();
         }
         exchange.enter(Phase.RESPOND);
+        if (watch != null && !watch.wantsRest()) {
+            exchange.releaseRevision();
+        }
         answered();
         if (!ended && exchange.credentialLifetime != null) {
             length(head);
@@ -501,7 +588,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         leave();
         record(Outcome.SUCCESS, exchange.record.upstreamHeadNanos);
         exchange.enter(Phase.TUNNEL);
-        exchange.snapshot = Snapshot.EMPTY; // it may outlive many revisions
+        exchange.releaseRevision();
         exchange.record.status = head.status();
         exchange.client().sendHead(head, BodyReader.Framing.FRAMES, in, start, 0, false);
         WebSocketTunnel begun = new WebSocketTunnel(exchange, this, taken);
@@ -759,6 +846,10 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (busy) {
             busy = false;
             loop.counters().ended(endpoint().status());
+            if (slot != null) {
+                slot.release(0, Slot.NO_LATENCY);
+                slot = null;
+            }
         }
     }
 
@@ -812,6 +903,10 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     /** The client left or was disconnected; endpoint health is unaffected. */
     void abandon() {
+        if (wait != null) {
+            wait.cancel();
+            wait = null;
+        }
         closeTunnel();
         abandonConnection();
         if (busy) {

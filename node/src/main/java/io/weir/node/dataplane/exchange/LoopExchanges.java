@@ -13,7 +13,9 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.state.Certificates;
+import io.weir.node.state.InUse;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.Identity.CredentialLifetime;
@@ -50,6 +52,9 @@ public final class LoopExchanges {
     private final Map<String, UpstreamState> upstreamStatesByName = new HashMap<>();
     private @Nullable UpstreamState[] upstreamStates = new UpstreamState[0];
     private @Nullable PreparedRoute[] preparedRoutes = new PreparedRoute[0];
+    /** Indexed like {@link #preparedRoutes}. */
+    private @Nullable RoutePlan[] preparedPlans = new RoutePlan[0];
+
     private final HeaderListReader fieldsReader = new HeaderListReader();
     private final HeaderListWriter fieldsWriter = new HeaderListWriter();
     private @Nullable QpackWriter qpackWriter;
@@ -117,27 +122,31 @@ public final class LoopExchanges {
         int id = plan.id();
         if (id >= preparedRoutes.length) {
             preparedRoutes = Arrays.copyOf(preparedRoutes, Math.max(16, id * 2));
+            preparedPlans = Arrays.copyOf(preparedPlans, preparedRoutes.length);
         }
         PreparedRoute preparedRoute = preparedRoutes[id];
-        if (preparedRoute == null || preparedRoute.plan != plan) {
+        if (preparedRoute == null || preparedPlans[id] != plan) {
             preparedRoute = new PreparedRoute(plan);
             preparedRoutes[id] = preparedRoute;
+            preparedPlans[id] = plan;
         }
         return preparedRoute;
     }
 
-    /** Call after a revision change, so that old routes and deleted upstreams do not stay in memory. */
+    /** Call after a revision change, so that the old one does not stay in memory. */
     public void releaseOldRevisions() {
         preparedRoutes = new PreparedRoute[0];
+        preparedPlans = new RoutePlan[0];
         upstreamStates = new UpstreamState[0];
-        upstreamStatesByName
-                .keySet()
-                .retainAll(loop.snapshots().current().upstreams().keySet());
-        if (upstreamStatesByName.values().stream().anyMatch(state -> !state.hedges.isEmpty())) {
-            Set<String> routes =
-                    loop.snapshots().current().document().policiesByRoute().keySet();
-            upstreamStatesByName.values().forEach(state -> state.hedges.keySet().retainAll(routes));
-        }
+        spare.clear(); // each refers to the revision of its last request
+    }
+
+    /** See {@link Snapshots#onRemoval}. */
+    public void retain(InUse inUse) {
+        upstreamStatesByName.keySet().removeIf(name -> !inUse.hasUpstream(name));
+        upstreamStatesByName.values().forEach(state -> state.hedges.keySet().removeIf(route -> !inUse.hasRoute(route)));
+        pools.retain(inUse);
+        loop.counters().retain(inUse);
     }
 
     /** The upstream's retry policy. */

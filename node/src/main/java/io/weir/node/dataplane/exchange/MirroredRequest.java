@@ -14,7 +14,6 @@ import io.weir.policy.api.support.HeapBudget;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -66,10 +65,9 @@ final class MirroredRequest extends SideRequest {
      * @param body its first {@code length} bytes; must not be modified
      */
     static @Nullable MirrorSkip begin(
-            Exchange exchange, LoopExchanges traffic, Mirror mirror, byte[] body, int length) {
+            Exchange exchange, LoopExchanges traffic, Mirror mirror, UpstreamPlan upstream, byte[] body, int length) {
         LoopContext loop = traffic.loop();
-        UpstreamPlan upstream =
-                Objects.requireNonNull(exchange.snapshot.upstreams().get(mirror.upstream()));
+
         if (traffic.pools().mirrored(upstream).get() >= mirror.maxInFlight()
                 || upstream.admission().isOnHold()) {
             return MirrorSkip.BUSY;

@@ -25,7 +25,9 @@ final class PreparedRoute {
     private static final Action.Mirror[] NO_MIRRORS = {};
     private static final String TYPE = "Content-Type";
 
-    final RoutePlan plan;
+    /** See {@link RoutePlan#decided}. */
+    final RoutePlan decided;
+
     final byte[] requestLines;
     final byte[] responseLines;
 
@@ -61,13 +63,17 @@ final class PreparedRoute {
     final Action.Mirror[] mirrors;
     final Action.@Nullable Hedge hedge;
     private final HeaderName[] requestRemoved;
+
+    /** The same, and with {@code _} for {@code -}: many backends read a client's {@code X_User} as {@code X-User}. */
+    private final HeaderName[] requestLookalikes;
+
     private final HeaderName[] responseRemoved;
     private final HeaderName[] missingNames;
     private final byte[][] missingLines;
     private final @Nullable VaryLine vary;
 
     PreparedRoute(RoutePlan plan) {
-        this.plan = plan;
+        decided = plan.decided();
         hedge = plan.action() instanceof Action.Forward forward
                 ? forward.hedge().orElse(null)
                 : null;
@@ -75,6 +81,9 @@ final class PreparedRoute {
                 ? forward.mirrors().toArray(Action.Mirror[]::new)
                 : NO_MIRRORS;
         requestRemoved = removed(plan.request());
+        requestLookalikes = Stream.of(requestRemoved)
+                .map(name -> HeaderName.loose(name.toString()))
+                .toArray(HeaderName[]::new);
         requestLines = lines(
                 new FieldEdits(
                         plan.secrets().fill(plan.request().set()),
@@ -151,7 +160,7 @@ final class PreparedRoute {
     }
 
     boolean removesFromRequest(byte[] buffer, HeaderTable fields, int field) {
-        return removes(requestRemoved, buffer, fields, field);
+        return removes(requestLookalikes, buffer, fields, field);
     }
 
     boolean removesFromResponse(byte[] buffer, HeaderTable fields, int field) {

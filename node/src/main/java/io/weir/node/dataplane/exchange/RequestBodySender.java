@@ -43,7 +43,8 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         }
         // A stream refused by HTTP/2 was not processed, so any request can be resent.
         boolean mayBeRefused = protocol != UpstreamProtocol.HTTP_1_1;
-        if (!exchange.bodyReader().ended()
+        if (collected == null
+                && !exchange.bodyReader().ended()
                 && !exchange.changes.retriedMethod().isIdempotent()
                 && !mayBeRefused
                 && !hedged) {
@@ -67,6 +68,10 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         }
         if (framing() == Framing.CHUNKED) {
             drawn.expectChunks();
+        }
+        ByteBuf begun = translated == null ? exchange.held.wire() : null;
+        if (begun != null) {
+            drawn.add(begun);
         }
         copies = drawn;
     }
@@ -283,7 +288,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
             }
         }
 
-        /** Retains a complete body, whose size the collector has already limited. */
+        /** Retains a body or its first message, whose size the collector has already limited. */
         void keepWhole(ByteBuf body) {
             parts.add(body.retainedDuplicate());
         }

@@ -15,7 +15,10 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.value.QueryParameter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -154,6 +157,21 @@ final class RequestChanges implements UpstreamRequest {
         }
         String added = AddedHeaderLines.find(requestLines, name);
         return added == null ? clientHeader(name) : added;
+    }
+
+    /** See {@code CoreContext.headers}. */
+    Map<String, String> headers() {
+        ParsedRequest request = exchange.request;
+        List<String> names = AddedHeaderLines.names(requestLines);
+        setHeaders.forEach(header -> names.add(header.name().toString()));
+        for (int i = 0; i < request.headerCount(); i++) {
+            names.add(request.text(request.nameStart(i), request.nameEnd(i)));
+        }
+        Map<String, String> headers = new HashMap<>();
+        names.forEach(
+                name -> headers.computeIfAbsent(name.toLowerCase(Locale.ROOT), lower -> header(HeaderName.of(lower))));
+        headers.remove("host");
+        return headers;
     }
 
     @Override

@@ -7,10 +7,14 @@ import io.weir.config.model.Route.Action.Mirror;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.upstream.BoundConnections;
 import io.weir.node.state.TrafficRecorder.MirrorSkip;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.support.HeapBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +28,7 @@ final class RequestCopies {
     private final Exchange exchange;
     private final LoopExchanges traffic;
     private final List<Mirror> mirrors = new ArrayList<>(1);
+    private final Map<String, UpstreamPlan> upstreams = new HashMap<>(2);
     private @Nullable BodyReader chunks;
     /** Its capacity is reserved in the heap budget. */
     private byte[] body = EMPTY;
@@ -42,6 +47,8 @@ final class RequestCopies {
             if ((exchange.loop.random() >>> 11) * 0x1p-53 < mirror.share() && !exchange.isOwnTraffic()) {
                 copies = copies == null ? new RequestCopies(exchange, traffic) : copies;
                 copies.mirrors.add(mirror);
+                copies.upstreams.put(
+                        mirror.upstream(), exchange.snapshot.upstreams().get(mirror.upstream()));
             }
         }
         if (copies != null) {
@@ -93,7 +100,8 @@ final class RequestCopies {
         byte[] whole = body;
         release(); // each copy reserves it again
         for (Mirror mirror : mirrors) {
-            MirrorSkip skip = MirroredRequest.begin(exchange, traffic, mirror, whole, length);
+            UpstreamPlan upstream = Objects.requireNonNull(upstreams.get(mirror.upstream()));
+            MirrorSkip skip = MirroredRequest.begin(exchange, traffic, mirror, upstream, whole, length);
             if (skip != null) {
                 skipped(mirror, skip);
             } else if (exchange.record.mirror == null) {

@@ -121,7 +121,7 @@ final class RequestHeadWriter {
             String sent = request.sentPath();
             out.add(
                     preparedRoute.rewrites
-                            ? preparedRoute.plan.rewrite().orElseThrow().applyToSpelling(sent)
+                            ? preparedRoute.decided.rewrite().orElseThrow().applyToSpelling(sent)
                             : sent);
             return;
         }

@@ -11,6 +11,7 @@ import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +109,22 @@ final class RetryState {
         long mask = plan.endpoints().length == 1 ? 0 : excluded | plan.bit(slow);
         EndpointPlan other = loop.picker().pick(plan, exchange, loop.counters(), mask, (int) loop.random());
         return other != null && other.origin().priority() <= slow.origin().priority() ? other : null;
+    }
+
+    List<EndpointPlan> candidates(EndpointPlan picked) {
+        return loop.picker().candidates(rules().plan, picked, exchange, loop.counters(), excluded, (int) loop.random());
+    }
+
+    /** Goes on with the upstream of a newer revision. Endpoints that have failed stay excluded. */
+    void follow(UpstreamState newer) {
+        EndpointPlan[] before = rules().plan.endpoints();
+        long failed = excluded;
+        excluded = 0;
+        for (int i = 0; i < before.length; i++) {
+            excluded |= (failed & 1L << i) == 0 ? 0 : newer.plan.bit(before[i]);
+        }
+        next = null;
+        rules = newer.rules(exchange.route().overrides());
     }
 
     /** Records that this attempt has written data; {@code used} if the connection was reused. */

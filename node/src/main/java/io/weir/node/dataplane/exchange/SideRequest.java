@@ -16,6 +16,8 @@ import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.UpstreamAdmission;
+import io.weir.node.state.UpstreamAdmission.EndpointSlots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.Slot;
 import io.weir.protocol.http.ParsedResponse;
@@ -41,6 +43,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
     private final long clientHash;
     private @Nullable UpstreamStream stream;
     private Slot slot = Slot.NONE;
+    private Slot endpointSlot = Slot.NONE;
     private int sent;
     private boolean over;
 
@@ -88,7 +91,20 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
     /** Connects in a later turn of the loop. */
     final void start() {
         loop.counters().begun(endpoint.status());
-        slot = rules.plan.admission().acquire(loop.events(), this::connect);
+        slot = rules.plan.admission().acquire(loop.events(), this::awaitEndpoint);
+    }
+
+    private void awaitEndpoint(boolean admitted) {
+        EndpointSlots slots = admitted ? rules.plan.admission().endpoints() : null;
+        if (slots == null) {
+            connect(admitted);
+        } else {
+            endpointSlot = slots.await(
+                    endpoint,
+                    null,
+                    loop.events(),
+                    admission -> connect(admission == UpstreamAdmission.Admission.ADMITTED));
+        }
     }
 
     private void connect(boolean admitted) {
@@ -203,6 +219,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         stream = null;
         loop.timer().remove(this);
         slot.release(record.upstreamStartNanos, HeldSlots.latency(record));
+        endpointSlot.release(0, Slot.NO_LATENCY);
         record.endNanos = System.nanoTime();
         if (failure != null) {
             record.status = 0;

@@ -7,12 +7,13 @@ import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointObservations.LoopLoad;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.InUse;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.cluster.HealthMessage.Sample;
 import io.weir.protocol.grpc.GrpcCode;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,6 @@ public final class LoopCounters implements LoopLoad {
     private static final int WATCHED_SUCCESSES = 4096;
 
     private static final int SAMPLING = 64;
-
-    /** Above this many endpoints, those without an attempt since the last sweep are dropped: most of them no longer exist. */
-    static final int MIN_SWEEP = 1024;
 
     /** How an attempt has ended. */
     public enum Outcome {
@@ -60,7 +58,7 @@ public final class LoopCounters implements LoopLoad {
         long failures;
         int consecutiveFailures;
         int untilSample;
-        boolean recent;
+
         // The parts of a Sample.
         int requests;
         int errors;
@@ -75,11 +73,10 @@ public final class LoopCounters implements LoopLoad {
 
     private final Consumer<EndpointStatus> ejected;
     private final Attribution attribution = new Attribution();
-    private final List<Tally> used = new ArrayList<>();
-    private @Nullable Tally[] tallies = new Tally[0];
+    private final Map<EndpointStatus, Tally> tallies = new LinkedHashMap<>();
     private Runnable listener = () -> {};
     private boolean changed;
-    private int sweepAt = MIN_SWEEP;
+
     private int watchedSuccesses;
 
     /** @param ejected called when a run of failures should eject an endpoint */
@@ -98,29 +95,23 @@ public final class LoopCounters implements LoopLoad {
             changed = true;
             listener.run();
         }
-        int slot = endpoint.slot();
-        if (slot >= tallies.length) {
-            tallies = Arrays.copyOf(tallies, 2 * slot + 16);
-        }
-        Tally tally = tallies[slot];
+        Tally tally = tallies.get(endpoint);
         if (tally == null) {
             tally = new Tally(endpoint);
-            tallies[slot] = tally;
-            used.add(tally);
+            tallies.put(endpoint, tally);
         }
         return tally;
     }
 
     @Override
     public int inFlight(EndpointStatus endpoint) {
-        Tally tally = endpoint.slot() < tallies.length ? tallies[endpoint.slot()] : null;
+        Tally tally = tallies.get(endpoint);
         return tally == null ? 0 : tally.inFlight;
     }
 
     public void begun(EndpointStatus endpoint) {
         Tally tally = changing(endpoint);
         tally.inFlight++;
-        tally.recent = true;
     }
 
     /** The attempt is no longer in flight. */
@@ -147,7 +138,7 @@ public final class LoopCounters implements LoopLoad {
         if (outcome == Outcome.SUCCESS || outcome == Outcome.ERROR) {
             tally.successes++;
             tally.consecutiveFailures = 0;
-            attribution.responded(status.slot(), now);
+            attribution.responded(status, now);
         }
         if (latencyNanos >= 0 && upstream.model().balance().kind() == Balance.Kind.PEAK_EWMA) {
             if (outcome == Outcome.SUCCESS) {
@@ -181,7 +172,7 @@ public final class LoopCounters implements LoopLoad {
         if (request != null && (upstream.findsOutliers() || watchedSuccesses > 0 || tally.untilSample-- == 0)) {
             watchedSuccesses = Math.max(0, watchedSuccesses - 1);
             tally.untilSample = SAMPLING;
-            attribution.served(tally.endpoint.slot(), request.pathHash(), request.clientHash(), now);
+            attribution.served(tally.endpoint, request.pathHash(), request.clientHash(), now);
         }
     }
 
@@ -226,7 +217,7 @@ public final class LoopCounters implements LoopLoad {
     }
 
     private boolean blames(EndpointStatus status, @Nullable RequestSource request, long now) {
-        return request == null || attribution.blames(status.slot(), request.pathHash(), request.clientHash(), now);
+        return request == null || attribution.blames(status, request.pathHash(), request.clientHash(), now);
     }
 
     /** 1 if no other endpoint could take the requests. */
@@ -234,7 +225,7 @@ public final class LoopCounters implements LoopLoad {
         double sum = 0;
         int count = 0;
         for (EndpointPlan other : upstream.endpoints()) {
-            if (other.status().slot() != endpoint.status().slot()
+            if (!other.status().equals(endpoint.status())
                     && other.isServing()
                     && other.status().usable()
                     && other.origin().priority() == endpoint.origin().priority()) {
@@ -248,7 +239,7 @@ public final class LoopCounters implements LoopLoad {
     /** Adds each endpoint's counts to {@code sink}, and resets those of ended attempts. */
     public void collect(List<EndpointObservation> sink) {
         changed = false;
-        for (Tally tally : used) {
+        for (Tally tally : tallies.values()) {
             sink.add(new EndpointObservation(
                     tally.endpoint,
                     tally.inFlight,
@@ -268,20 +259,11 @@ public final class LoopCounters implements LoopLoad {
             tally.slow = 0;
             tally.logLatency = 0;
         }
-        if (used.size() >= sweepAt) {
-            sweep();
-        }
     }
 
-    private void sweep() {
-        for (Tally tally : used) {
-            if (!tally.recent && tally.inFlight == 0) {
-                tallies[tally.endpoint.slot()] = null;
-                attribution.forget(tally.endpoint.slot());
-            }
-            tally.recent = false;
-        }
-        used.removeIf(tally -> tallies[tally.endpoint.slot()] == null);
-        sweepAt = used.size() + MIN_SWEEP;
+    /** Drops the endpoints that are gone, unless they still have a request. */
+    public void retain(InUse inUse) {
+        tallies.values().removeIf(tally -> tally.inFlight == 0 && !inUse.has(tally.endpoint));
+        attribution.retain(inUse);
     }
 }

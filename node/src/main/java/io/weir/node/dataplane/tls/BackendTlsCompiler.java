@@ -55,7 +55,12 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         UpstreamTls settings = upstream.tls().get();
         UpstreamTlsContext context = context(upstream.name(), settings, upstream.protocol());
 
-        return new EndpointTls(context::current, upstream.serverName(endpoint), context.sessions(endpoint.id()));
+        return new EndpointTls(context::current, upstream.serverName(endpoint), sessionKey(endpoint));
+    }
+
+    /** Keeps the sessions of endpoints with the same name apart. A collision only costs a full handshake. */
+    private static int sessionKey(Endpoint endpoint) {
+        return 1 + Math.floorMod(endpoint.id().hashCode(), Integer.MAX_VALUE - 1);
     }
 
     private UpstreamTlsContext context(String upstream, UpstreamTls settings, UpstreamProtocol protocol) {
@@ -110,7 +115,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         private final UpstreamTls settings;
         private final UpstreamProtocol protocol;
         private final TlsResources ports;
-        private final Map<String, Integer> endpoints = new HashMap<>();
+
         private byte[] trustRead = new byte[0];
         private @Nullable CertificateMaterial shown;
         private volatile @Nullable SslContext context;
@@ -128,12 +133,6 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
 
         UpstreamProtocol protocol() {
             return protocol;
-        }
-
-        /** A unique session cache key per endpoint, so that endpoints with the same name share no sessions. */
-        synchronized int sessions(String endpoint) {
-            Integer known = endpoints.putIfAbsent(endpoint, endpoints.size() + 1);
-            return known == null ? endpoints.size() : known;
         }
 
         /** Null while the client certificate is unavailable. */

@@ -84,7 +84,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
             reject(context, TlsHandshakeOutcome.NO_PROTOCOL, TlsAlert.NO_APPLICATION_PROTOCOL.bytes());
             return;
         }
-        ServerCertificate shown = front.choose(hello);
+        ServerCertificate shown = connection.enterSite(hello.serverName()).choose(hello);
         if (shown == null) {
             reject(context, TlsHandshakeOutcome.UNKNOWN_NAME, TlsAlert.UNRECOGNIZED_NAME.bytes());
         } else {

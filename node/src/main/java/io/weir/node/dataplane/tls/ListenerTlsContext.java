@@ -12,12 +12,15 @@ import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.security.interfaces.EdECKey;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +43,9 @@ public final class ListenerTlsContext {
     /** For the sites that name their certificates. */
     private volatile Map<String, CertificateTable<ServerCertificate>> bySite;
 
+    /** For the sites with client certificates of their own. */
+    private final Map<String, ListenerTlsContext> ownTrust = new HashMap<>();
+
     private volatile @Nullable ClientTrust trust;
     private volatile @Nullable QuicTlsContext quic;
     private OpenSslSessionTicketKey[] keys;
@@ -55,12 +61,44 @@ public final class ListenerTlsContext {
             TlsResources ports,
             OpenSslSessionTicketKey[] keys,
             @Nullable ListenerTlsContext live) {
-        this.listener = listener.name();
+        this(listener.name(), listener.sites(), SiteTable.of(listener), terms, ports, keys, live);
+        for (Listener.Site site : sites) {
+            if (site.client().isPresent()) {
+                ListenerTls own = site.certificates().isEmpty()
+                        ? new ListenerTls(
+                                terms.certificates(),
+                                terms.standard(),
+                                terms.strictSni(),
+                                terms.profile(),
+                                terms.protocols(),
+                                site.client())
+                        : new ListenerTls(
+                                site.certificates(),
+                                Optional.empty(),
+                                false,
+                                terms.profile(),
+                                terms.protocols(),
+                                site.client());
+                ownTrust.put(
+                        site.name(), new ListenerTlsContext(listener.name(), List.of(), null, own, ports, keys, null));
+            }
+        }
+    }
+
+    private ListenerTlsContext(
+            String listener,
+            List<Listener.Site> sites,
+            @Nullable SiteTable siteTable,
+            ListenerTls terms,
+            TlsResources ports,
+            OpenSslSessionTicketKey[] keys,
+            @Nullable ListenerTlsContext live) {
+        this.listener = listener;
         this.settings = terms;
         this.ports = ports;
         this.keys = keys;
-        sites = listener.sites();
-        siteTable = SiteTable.of(listener);
+        this.sites = sites;
+        this.siteTable = siteTable;
         try {
             trust = readTrust();
             if (live != null && live.makesSameContexts(terms)) {
@@ -70,7 +108,7 @@ public final class ListenerTlsContext {
                 update(name);
             }
         } catch (IOException | IllegalArgumentException e) {
-            throw new StagingException("listener " + listener.name() + ": tls: " + e.getMessage());
+            throw new StagingException("listener " + listener + ": tls: " + e.getMessage());
         }
         table = newTable();
         bySite = newSiteTables();
@@ -120,6 +158,11 @@ public final class ListenerTlsContext {
         return trust;
     }
 
+    /** The context that decides about client certificates for this name. */
+    ListenerTlsContext forName(String serverName) {
+        return siteTable == null || ownTrust.isEmpty() ? this : ownTrust.getOrDefault(siteTable.find(serverName), this);
+    }
+
     /** Null if the client must be rejected. */
     @Nullable
     ServerCertificate choose(ClientHello hello) {
@@ -150,6 +193,7 @@ public final class ListenerTlsContext {
 
     /** Rebuilds contexts whose inputs changed. Unusable inputs change nothing. */
     synchronized void refresh() {
+        ownTrust.values().forEach(ListenerTlsContext::refresh);
         boolean changed = refreshTrust();
         for (String name : settings.certificates()) {
             try {
@@ -196,11 +240,21 @@ public final class ListenerTlsContext {
         if (now == null || before != null && before.material().equals(now)) {
             return false;
         }
-        ServerContextFactory contexts = new ServerContextFactory(ports.engine(), settings, sessionIdContext(), trust);
+        ServerContextFactory contexts = new ServerContextFactory(engine(), settings, sessionIdContext(), trust);
         ServerCertificate made = contexts.make(now);
         made.setTicketKeys(keys);
         shown.put(name, made);
         return true;
+    }
+
+    /** Netty has no way to let BoringSSL accept signatures of Ed25519 from clients. */
+    private TlsEngine engine() {
+        ClientTrust known = trust;
+        boolean ed25519 = known != null
+                && settings.client().flatMap(ListenerTls.Client::ed25519).orElseGet(() -> Stream.of(
+                                known.getAcceptedIssuers())
+                        .anyMatch(authority -> authority.getPublicKey() instanceof EdECKey));
+        return ed25519 ? TlsEngine.JDK : ports.engine();
     }
 
     /** The session id context: sessions resume for the same listener and trust, with any server certificate. */
@@ -215,6 +269,7 @@ public final class ListenerTlsContext {
     /** Replaces the session ticket keys. */
     synchronized void setTicketKeys(OpenSslSessionTicketKey[] newKeys) {
         keys = newKeys;
+        ownTrust.values().forEach(site -> site.setTicketKeys(newKeys));
         shown.values().forEach(one -> one.setTicketKeys(newKeys));
         QuicTlsContext known = quic;
         if (known != null) {

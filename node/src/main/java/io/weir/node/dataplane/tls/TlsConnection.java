@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class TlsConnection {
     private static final byte[] NOTHING = {};
 
-    private final ListenerTlsContext front;
+    private ListenerTlsContext front;
     private final TrafficRecorder recorder;
     private final long begunMillis = System.currentTimeMillis();
     private @Nullable SslHandler handler;
@@ -52,6 +52,12 @@ public final class TlsConnection {
     }
 
     ListenerTlsContext front() {
+        return front;
+    }
+
+    /** Changes to the context of the server name's site, if that has one, and returns it. */
+    ListenerTlsContext enterSite(String name) {
+        front = front.forName(name);
         return front;
     }
 

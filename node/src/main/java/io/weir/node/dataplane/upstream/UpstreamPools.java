@@ -5,8 +5,12 @@ import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.InUse;
+import io.weir.node.state.PeerPlan;
 import io.weir.node.state.UpstreamPlan;
-import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One loop's connection pools for all endpoints. Confined to that loop. */
 public final class UpstreamPools {
-    private static final int NEW_ENDPOINTS_PER_SWEEP = 256;
 
     /** More than the one socket that is needed, so that a burst finds room. */
     private static final int IDLE_CLOSED_AT_ONCE = 16;
@@ -23,27 +26,26 @@ public final class UpstreamPools {
     private final LoopContext loop;
     private final ConnectionLimits gates;
     private final HeadScratch scratch = new HeadScratch();
-    private @Nullable EndpointPool[] bySlot = new EndpointPool[0];
-    private int sweepAtSlot = NEW_ENDPOINTS_PER_SWEEP;
+    private final IdentityHashMap<EndpointStatus, EndpointPool> pools = new IdentityHashMap<>();
 
     /** Per-endpoint connection counts, shared by all loops. Thread-safe. */
     public static final class ConnectionLimits {
-        private final ConcurrentHashMap<Integer, EndpointConnectionLimit> bySlot = new ConcurrentHashMap<>();
+        private final ConcurrentHashMap<EndpointStatus, EndpointConnectionLimit> byEndpoint = new ConcurrentHashMap<>();
 
         private final ConcurrentHashMap<String, AtomicInteger> mirrored = new ConcurrentHashMap<>();
 
         /** An endpoint's limit exists while some loop has a pool for it. */
-        EndpointConnectionLimit join(int slot) {
-            return bySlot.compute(
-                    slot, (any, known) -> (known == null ? new EndpointConnectionLimit() : known).retain());
+        EndpointConnectionLimit join(EndpointStatus endpoint) {
+            return byEndpoint.compute(
+                    endpoint, (any, known) -> (known == null ? new EndpointConnectionLimit() : known).retain());
         }
 
-        void leave(int slot) {
-            bySlot.computeIfPresent(slot, (any, limit) -> limit.release() ? null : limit);
+        void leave(EndpointStatus endpoint) {
+            byEndpoint.computeIfPresent(endpoint, (any, limit) -> limit.release() ? null : limit);
         }
 
         int size() {
-            return bySlot.size();
+            return byEndpoint.size();
         }
     }
 
@@ -54,23 +56,22 @@ public final class UpstreamPools {
 
     /** Passes a connection or a failure to {@code taker}, now or later. */
     public void acquire(UpstreamPlan upstream, EndpointPlan endpoint, ConnectionRequester taker, long ticket) {
-        pool(endpoint.status().slot()).acquire(upstream, endpoint, taker, ticket);
+        pool(endpoint.status()).acquire(upstream, endpoint, taker, ticket);
     }
 
     /** Cancels the request of {@code taker}. Returns whether it was queued behind the connection limit. */
     public boolean cancel(EndpointPlan endpoint, ConnectionRequester taker, long ticket) {
-        return pool(endpoint.status().slot()).cancel(taker, ticket);
+        return pool(endpoint.status()).cancel(taker, ticket);
     }
 
     /** Reserves a slot for an unpooled connection if the limit allows. Release it with {@link #closed}. */
     public boolean tryOpen(UpstreamPlan upstream, EndpointPlan endpoint) {
-        return pool(endpoint.status().slot())
-                .tryOpenUnpooled(upstream.model().limits().connections());
+        return pool(endpoint.status()).tryOpenUnpooled(upstream.model().limits().connections());
     }
 
     /** Releases a slot reserved by {@link #tryOpen}. */
     public void closed(EndpointPlan endpoint) {
-        pool(endpoint.status().slot()).closedUnpooled();
+        pool(endpoint.status()).closedUnpooled();
     }
 
     /** The copies of requests that all loops have at this upstream. Outlives revisions. */
@@ -81,7 +82,7 @@ public final class UpstreamPools {
 
     /** The handshake reporter for {@code endpoint}. */
     public Handshakes handshakes(EndpointPlan endpoint) {
-        return pool(endpoint.status().slot()).handshakes();
+        return pool(endpoint.status()).handshakes();
     }
 
     /** Frees sockets for others by closing the oldest idle connections. Any thread. */
@@ -98,54 +99,54 @@ public final class UpstreamPools {
 
     private void closeOldestIdle() {
         int left = IDLE_CLOSED_AT_ONCE;
-        for (int slot = 0; slot < bySlot.length && left > 0; slot++) {
-            EndpointPool pool = bySlot[slot];
-            while (pool != null && left > 0 && pool.closeOldestIdle()) {
+        for (EndpointPool pool : all()) {
+            while (left > 0 && pool.closeOldestIdle()) {
                 left--;
             }
         }
     }
 
     public void closeIdle() {
-        for (EndpointPool pool : bySlot) {
-            if (pool != null) {
-                pool.closeIdle();
-            }
-        }
+        all().forEach(EndpointPool::closeIdle);
+    }
+
+    /** A copy, since a connection that closes may let a request add a pool. */
+    private List<EndpointPool> all() {
+        return List.copyOf(pools.values());
     }
 
     /** Connections that are open or opening. */
     public int open() {
-        int open = 0;
-        for (EndpointPool pool : bySlot) {
-            open += pool == null ? 0 : pool.open();
-        }
-        return open;
+        return pools.values().stream().mapToInt(EndpointPool::open).sum();
     }
 
-    private EndpointPool pool(int slot) {
-        if (slot >= bySlot.length) {
-            bySlot = Arrays.copyOf(bySlot, Math.max(16, slot * 2));
-        }
-        EndpointPool pool = bySlot[slot];
+    private EndpointPool pool(EndpointStatus endpoint) {
+        EndpointPool pool = pools.get(endpoint);
         if (pool == null) {
-            pool = new EndpointPool(loop, scratch, gates.join(slot));
-            bySlot[slot] = pool;
-            if (slot >= sweepAtSlot) {
-                sweepAtSlot = slot + NEW_ENDPOINTS_PER_SWEEP;
-                loop.events().execute(this::sweep); // later, because a pool may be among the callers
-            }
+            pool = new EndpointPool(loop, scratch, gates.join(endpoint));
+            pools.put(endpoint, pool);
         }
         return pool;
     }
 
-    /** Addresses come and go with DNS and registrations, and a pool retains the upstream of its last request. */
-    private void sweep() {
-        for (int slot = 0; slot < bySlot.length; slot++) {
-            EndpointPool pool = bySlot[slot];
-            if (pool != null && pool.endIfUnused()) {
-                bySlot[slot] = null;
-                gates.leave(slot);
+    /** Closes the idle connections to endpoints that are gone, and drops their pools once they are empty. */
+    public void retain(InUse inUse) {
+        gates.mirrored.keySet().removeIf(upstream -> !inUse.hasUpstream(upstream));
+        for (EndpointStatus endpoint : List.copyOf(pools.keySet())) {
+            if (inUse.has(endpoint)) {
+                continue;
+            }
+            // The caches of other nodes are in no revision. Their connections end by their idle timeout.
+            boolean peer = endpoint.upstream().equals(PeerPlan.NAME);
+            EndpointPool pool = pool(endpoint);
+            if (!peer) {
+                pool.closeIdle();
+            }
+            if (pool.endIfUnused()) {
+                pools.remove(endpoint);
+                gates.leave(endpoint);
+            } else if (!peer) {
+                inUse.callAgain();
             }
         }
     }

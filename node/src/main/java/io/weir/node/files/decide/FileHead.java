@@ -6,6 +6,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.ByteRanges;
 import io.weir.protocol.http.value.ConditionalRequests;
 import io.weir.protocol.http.value.HttpDate;
+import java.time.Instant;
 import java.util.Arrays;
 
 /** The responses for one version of a file in one coding: whole, a range, or the result of a condition (RFC 9110 §13.2.2). */
@@ -18,6 +19,10 @@ public final class FileHead {
     private static final HeaderName RANGE = HeaderName.of("range");
     private static final Response FAILED =
             new Response(Octets.ascii("HTTP/1.1 412 Precondition Failed\r\nContent-Length: 0\r\n\r\n"), 0, 0);
+
+    /** Reproducible builds give all versions of a file one date of 1970 or 1980. */
+    private static final long FIRST_REAL_MILLIS =
+            Instant.parse("1981-01-01T00:00:00Z").toEpochMilli();
 
     private final ConditionalRequests.Validators validators;
     private final String lines;
@@ -34,15 +39,16 @@ public final class FileHead {
      */
     public record Description(String type, String coding, boolean varies, String cacheControl) {}
 
-    /** Nodes give the same tag to copies of a file that have its time. */
-    public FileHead(Description file, long length, long modifiedMillis, long nowSeconds) {
-        String etag = '"' + Long.toHexString(modifiedMillis) + "-" + Long.toHexString(length)
-                + (file.coding.isEmpty() ? "" : "-" + file.coding) + '"';
+    /** @param digest of the content; empty while it is not known, and then there is no entity tag */
+    public FileHead(Description file, long length, String digest, long modifiedMillis, long nowSeconds) {
+        String etag = digest.isEmpty() ? "" : '"' + digest + (file.coding.isEmpty() ? "" : "-" + file.coding) + '"';
         // RFC 9110 §8.8.2.1: never in the future.
-        long modified = Math.min(Math.floorDiv(modifiedMillis, 1000), nowSeconds);
+        long modified = modifiedMillis < FIRST_REAL_MILLIS
+                ? HttpDate.NONE
+                : Math.min(Math.floorDiv(modifiedMillis, 1000), nowSeconds);
         validators = new ConditionalRequests.Validators(etag, modified, nowSeconds);
         String cached = line("ETag", etag)
-                + line("Last-Modified", HttpDate.format(modified))
+                + line("Last-Modified", modified == HttpDate.NONE ? "" : HttpDate.format(modified))
                 + line("Cache-Control", file.cacheControl)
                 + line("Vary", file.varies ? "Accept-Encoding" : "");
         lines = line("Content-Type", file.type)
@@ -70,7 +76,10 @@ public final class FileHead {
             return FAILED;
         }
         String known = request.joined(IF_NONE_MATCH, ",");
-        if (ConditionalRequests.isUnchanged(known == null ? "" : known, date(request, IF_MODIFIED_SINCE), validators)) {
+        // Only an equal date counts, as in nginx: a rollback brings back a file with an earlier one.
+        long since = date(request, IF_MODIFIED_SINCE);
+        if (ConditionalRequests.isUnchanged(
+                known == null ? "" : known, since == validators.lastModified() ? since : HttpDate.NONE, validators)) {
             return notModified;
         }
         String range = isGet ? request.header(RANGE) : null;
@@ -82,7 +91,7 @@ public final class FileHead {
         if (tags != null) {
             return Arrays.stream(tags.split(","))
                     .map(String::strip)
-                    .noneMatch(tag -> tag.equals("*") || tag.equals(validators.etag()));
+                    .noneMatch(tag -> tag.equals("*") || !tag.isEmpty() && tag.equals(validators.etag()));
         }
         long since = date(request, IF_UNMODIFIED_SINCE);
         return since != HttpDate.NONE && validators.lastModified() > since;

@@ -2,126 +2,170 @@ package io.weir.node.limits.decide;
 
 import io.weir.config.json.JsonPointer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the highest number at one place of JSON texts that arrive byte by byte. Unlike a parser it keeps no strings, so its memory
- * is fixed whatever the size of the text. It does not validate, and compares names as they are written.
+ * Finds the highest numbers at some places of JSON texts that arrive byte by byte. Unlike a parser it keeps no strings, so its memory
+ * is fixed whatever the size of the text. It does not validate, and compares names as they are written. Each item of an array at the
+ * top is a text too, unless a pointer names it.
  */
 public final class JsonNumberScanner {
     private static final int MAX_NUMBER = 40;
+    private static final int MAX_NAME = 800;
 
-    private final byte[][] names;
+    /** A step of the pointers. Names have one character for each byte of UTF-8. */
+    private static final class Place {
+        final Map<String, Place> members = new HashMap<>();
+        double highest;
+    }
 
-    /** For each level that lies on the way to the place: the position in its array, or -1 in an object. */
-    private final long[] items;
+    /** An open object or array that lies on the way to a place. */
+    private static final class Level {
+        final Place place;
 
+        /** The position in an array; -1 in an object. */
+        long item;
+
+        Level(Place place, long item) {
+            this.place = place;
+            this.item = item;
+        }
+    }
+
+    private final Place root = new Place();
+    private final Map<String, Place> byPointer = new HashMap<>();
+    private final Deque<Level> levels = new ArrayDeque<>();
     private final StringBuilder number = new StringBuilder();
-    private long depth;
+    private final StringBuilder name = new StringBuilder();
 
-    /** How many of the open levels are at a member that the pointer names. */
-    private int matched;
+    /** The open levels below the last of {@link #levels}. */
+    private long ignored;
+
+    /** Of the next value; null if no pointer leads there. */
+    private @Nullable Place next = root;
 
     private boolean expectsName;
+    private boolean inName;
     private boolean inString;
     private boolean escaped;
 
-    /** How many bytes of a name have been equal; -1 if it differs or is no name. */
-    private int equal = -1;
-
-    private double highest;
-
-    public JsonNumberScanner(String pointer) {
-        names = Arrays.stream(JsonPointer.tokens(pointer))
-                .map(name -> name.getBytes(StandardCharsets.UTF_8))
-                .toArray(byte[][]::new);
-        items = new long[names.length];
+    public JsonNumberScanner(Collection<String> pointers) {
+        for (String pointer : pointers) {
+            Place place = root;
+            for (String token : JsonPointer.tokens(pointer)) {
+                place = place.members.computeIfAbsent(
+                        new String(token.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
+                        absent -> new Place());
+            }
+            byPointer.put(pointer, place);
+        }
     }
 
-    /** 0 if none was found. */
-    public double highest() {
+    /** At any of these pointers of the constructor; 0 if none was found. */
+    public double highest(List<String> pointers) {
+        double highest = 0;
+        for (int i = 0; i < pointers.size(); i++) {
+            highest = Math.max(highest, Objects.requireNonNull(byPointer.get(pointers.get(i))).highest);
+        }
         return highest;
     }
 
     /** Forgets an unfinished text. */
     public void restart() {
-        depth = 0;
-        matched = 0;
+        levels.clear();
+        ignored = 0;
+        next = root;
         inString = false;
         escaped = false;
         expectsName = false;
         number.setLength(0);
     }
 
-    public void take(byte next) {
+    public void take(byte b) {
         if (inString) {
-            takeInString(next);
+            takeInString(b);
             return;
         }
-        if (next >= '0' && next <= '9' || next == '-' || !number.isEmpty() && "+.eE".indexOf(next) >= 0) {
-            if (depth == names.length && matched == names.length && number.length() < MAX_NUMBER) {
-                number.append((char) next);
+        if (b >= '0' && b <= '9' || b == '-' || !number.isEmpty() && "+.eE".indexOf(b) >= 0) {
+            if (next != null && number.length() < MAX_NUMBER) {
+                number.append((char) b);
             }
             return;
         }
         endNumber();
-        switch (next) {
+        switch (b) {
             case '"' -> {
                 inString = true;
-                equal = expectsName ? 0 : -1;
+                inName = expectsName;
                 expectsName = false;
+                name.setLength(0);
             }
-            case '{', '[' -> {
-                depth++;
-                expectsName = false;
-                if (isOnTheWay()) {
-                    items[(int) depth - 1] = next == '[' ? 0 : -1;
-                    beginMember();
-                }
-            }
+            case '{', '[' -> open(b == '[');
             case ',' -> {
-                if (isOnTheWay()) {
-                    items[(int) depth - 1] += items[(int) depth - 1] < 0 ? 0 : 1;
-                    beginMember();
+                Level level = ignored == 0 ? levels.peek() : null;
+                if (level != null) {
+                    level.item += level.item < 0 ? 0 : 1;
+                    beginMember(level);
                 }
             }
-            case '}', ']' -> {
-                depth = Math.max(0, depth - 1);
-                matched = (int) Math.min(matched, depth);
-                expectsName = false;
-            }
+            case '}', ']' -> close();
             default -> {}
         }
     }
 
-    private boolean isOnTheWay() {
-        return depth >= 1 && depth <= names.length && matched >= depth - 1;
+    private void open(boolean isArray) {
+        if (next == null) {
+            ignored++;
+            expectsName = false;
+        } else {
+            Level level = new Level(next, isArray ? 0 : -1);
+            levels.push(level);
+            beginMember(level);
+        }
     }
 
-    private void beginMember() {
-        int level = (int) depth - 1;
-        expectsName = items[level] < 0;
-        boolean named = !expectsName
-                && Arrays.equals(names[level], Long.toString(items[level]).getBytes(StandardCharsets.UTF_8));
-        matched = named ? level + 1 : level;
+    private void close() {
+        if (ignored > 0) {
+            ignored--;
+        } else {
+            levels.poll();
+        }
+        next = ignored == 0 && levels.isEmpty() ? root : null;
+        expectsName = false;
     }
 
-    private void takeInString(byte next) {
-        if (next == '"' && !escaped) {
+    private void beginMember(Level level) {
+        expectsName = level.item < 0;
+        next = expectsName
+                ? null
+                : level.place.members.getOrDefault(Long.toString(level.item), levels.size() == 1 ? root : null);
+    }
+
+    private void takeInString(byte b) {
+        if (b == '"' && !escaped) {
             inString = false;
-            matched += equal >= 0 && equal == names[matched].length ? 1 : 0;
+            if (inName) {
+                next = levels.element().place.members.get(name.toString());
+            }
             return;
         }
-        escaped = next == '\\' && !escaped;
-        if (equal >= 0) {
-            equal = equal < names[matched].length && names[matched][equal] == next ? equal + 1 : -1;
+        escaped = b == '\\' && !escaped;
+        if (inName && name.length() <= MAX_NAME) {
+            name.append((char) (b & 0xff));
         }
     }
 
     private void endNumber() {
-        if (!number.isEmpty()) {
+        if (next != null && !number.isEmpty()) {
             try {
-                highest = Math.max(highest, Double.parseDouble(number.toString()));
+                next.highest = Math.max(next.highest, Double.parseDouble(number.toString()));
             } catch (NumberFormatException malformed) {
                 // no cost
             }

@@ -86,6 +86,10 @@ public final class LimitCellTable {
         return closed[0];
     }
 
+    boolean isEmpty() {
+        return size == 0;
+    }
+
     void forEach(Consumer<LimitCell> action) {
         AtomicReferenceArray<@Nullable LimitCell> now = cells;
         for (int i = 0; i < now.length(); i++) {

@@ -1,5 +1,7 @@
 package io.weir.node.limits.decide;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.limits.decide.AbsentOwners.Absence;
 import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
@@ -16,13 +18,13 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +60,14 @@ public final class NodeLeases {
     private final Runnable wakeUp;
     private final OwnerTracker owners;
     private final NodeCredits credits;
-    private final ConcurrentHashMap<LimitSpec, LimitCellTable> tables = new ConcurrentHashMap<>();
+
+    /** A table exists while a filter refers to it, or it is among {@link #filled}. */
+    private final Cache<LimitSpec, LimitCellTable> tables =
+            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+
+    /** Those with cells. */
+    private final Map<LimitSpec, LimitCellTable> filled = new LinkedHashMap<>();
+
     private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
     private final Set<LimitCell> asking = new LinkedHashSet<>();
     private final Queue<Installed> installed = new ArrayDeque<>();
@@ -95,7 +104,7 @@ public final class NodeLeases {
 
     /** The cells of a limit. Any thread. */
     public LimitCellTable table(LimitSpec limit) {
-        return tables.computeIfAbsent(limit, unknown -> new LimitCellTable(unknown, this));
+        return tables.get(limit, unknown -> new LimitCellTable(unknown, this));
     }
 
     /** Gets or creates a key's cell; null if at capacity. Takes ownership of {@code bytes}. */
@@ -105,6 +114,7 @@ public final class NodeLeases {
             return known;
         }
         cells++;
+        filled.put(table.limit(), table);
         return table.add(bytes, nowNanos);
     }
 
@@ -249,7 +259,7 @@ public final class NodeLeases {
             charges.confirm(grant);
             return null;
         }
-        LimitCellTable table = tables.get(grant.key().limit());
+        LimitCellTable table = filled.get(grant.key().limit());
         byte[] bytes = grant.key().bytes();
         LimitCell cell = table == null ? null : table.find(bytes, 0, bytes.length);
         boolean outdated = cell != null && grant.incarnation() < cell.owner.incarnation;
@@ -431,9 +441,10 @@ public final class NodeLeases {
 
     /** Evicts idle cells. Call about once a second. */
     public void forgetIdle(long nowNanos) {
-        for (LimitCellTable table : tables.values()) {
+        for (LimitCellTable table : filled.values()) {
             cells -= table.sweep(cell -> isIdle(cell, nowNanos));
         }
+        filled.values().removeIf(LimitCellTable::isEmpty);
     }
 
     /** Cells are not evicted while the owner is missing, because they track share usage. */
@@ -485,7 +496,7 @@ public final class NodeLeases {
     /** Drops all shares, and accepts owners and leases with any number. */
     void forgetOwners(long nowNanos) {
         owners.forget(nowNanos);
-        for (LimitCellTable table : tables.values()) {
+        for (LimitCellTable table : filled.values()) {
             table.forEach(cell -> {
                 Lease lease = cell.lease;
                 if (lease == null || !lease.isLive(nowNanos)) { // or a repeated grant would be used twice

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Synchronized because the admin API reads from another thread; there is no other contention.
  */
 public final class SessionTable {
+
+    /** In place of an endpoint: a split has looked for the session at this upstream, and has not found it. */
+    public static final String ELSEWHERE = "-";
+
     private final int capacity;
     private final LinkedHashMap<SessionKey, Assignment> byUse = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -69,8 +73,8 @@ public final class SessionTable {
     /** How many assignments the upstream has. */
     public synchronized int count(String upstream) {
         int count = 0;
-        for (SessionKey key : byUse.keySet()) {
-            if (key.upstream().equals(upstream)) {
+        for (Map.Entry<SessionKey, Assignment> entry : byUse.entrySet()) {
+            if (isAt(entry, upstream)) {
                 count++;
             }
         }
@@ -81,11 +85,16 @@ public final class SessionTable {
     public synchronized List<Map.Entry<String, String>> list(String upstream, int max) {
         List<Map.Entry<String, String>> found = new ArrayList<>();
         for (Map.Entry<SessionKey, Assignment> entry : byUse.entrySet()) {
-            if (found.size() < max && entry.getKey().upstream().equals(upstream)) {
+            if (found.size() < max && isAt(entry, upstream)) {
                 found.add(Map.entry(entry.getKey().key(), entry.getValue().endpoint));
             }
         }
         return found;
+    }
+
+    private static boolean isAt(Map.Entry<SessionKey, Assignment> entry, String upstream) {
+        return entry.getKey().upstream().equals(upstream)
+                && !entry.getValue().endpoint.equals(ELSEWHERE);
     }
 
     private @Nullable Assignment live(SessionKey key, long nowNanos) {

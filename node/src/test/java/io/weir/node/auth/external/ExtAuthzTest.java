@@ -21,12 +21,15 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.testkit.FrameBackend;
+import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +50,7 @@ class ExtAuthzTest {
     private static final String DOCUMENT =
             """
             weir: 1
-            listeners: [{ name: public, address: "127.0.0.1:0" }]
+            listeners: [{ name: public, address: "127.0.0.1:0", protocols: [http/1.1, h2c] }]
             upstreams:
               - { name: app, endpoints: ["%s"] }
               - { name: authz, protocol: h2, endpoints: ["127.0.0.1:%d"] }
@@ -58,7 +61,7 @@ class ExtAuthzTest {
               - { name: hasty, ext-authz: { upstream: authz, timeout: 10ms } }
               - { name: lenient, ext-authz: { upstream: nobody, when-down: allow } }
               - { name: by-id, cache: { key: { query: [id] } } }
-              - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
+              - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }], forward: { X-User: "{consumer.name}" } } }
             routes:
               - { name: all, policies: [ask], to: app }
               - { name: hasty, match: { path: /hasty }, policies: [hasty], to: app }
@@ -266,5 +269,51 @@ class ExtAuthzTest {
                 DOCUMENT.formatted("127.0.0.1:1", 2, Hashes.sha256("secret")).replace("authz, protocol: h2,", "authz,");
         assertThat(ConfigReader.read(document, "weir.yaml").mistakes().toString())
                 .contains("with gRPC, which needs HTTP/2");
+    }
+
+    @Test
+    void theServerGetsNoHeaderOfTheProxyFromTheClient() {
+        replyWith(CheckResponse.newBuilder());
+        send(
+                "/",
+                "{}",
+                "X-Envoy-Auth-Partial-Body: true",
+                "X-Envoy-Internal: true",
+                "X-Forwarded-Client-Cert: URI=admin",
+                "X-Consumer-Name: ann");
+        AttributeContext.HttpRequest http = asked.getRequest().getHttp();
+        assertThat(http.getHeadersMap())
+                .containsEntry("x-envoy-auth-partial-body", "false")
+                .doesNotContainKeys("x-envoy-internal", "x-forwarded-client-cert", "x-consumer-name");
+        assertThat(http.getProtocol()).isEqualTo("HTTP/1.1");
+
+        send("/keys", "", "X-Key: secret");
+        assertThat(asked.getRequest().getHttp().getHeadersMap()).containsEntry("x-user", "ann");
+    }
+
+    @Test
+    void aGrpcStreamIsDecidedByItsFirstMessage() {
+        replyWith(CheckResponse.newBuilder());
+        String first = "\0\0\0\0\5first";
+        String second = "\0\0\0\0\6second";
+        FrameBackend calls = FrameBackend.saying("done");
+        try (TestBackend stream = TestBackend.playing(calls::play);
+                TestGateway own = TestGateway.single(DOCUMENT.replace("name: app,", "name: app, protocol: h2,")
+                        .formatted(stream.address(), server.getPort(), Hashes.sha256("secret")));
+                FrameClient client = FrameClient.plain(own.address("public"))) {
+            int call = client.request("POST", "/a.B/C", false, "content-type", "application/grpc");
+            client.data(call, false, first.substring(0, 3));
+            client.data(call, false, first.substring(3) + second.substring(0, 2));
+            Await.until(() -> "the call is forwarded", () -> stream.accepted() == 1);
+            assertThat(asked.getRequest().getHttp().getRawBody().toStringUtf8()).isEqualTo(first);
+            client.data(call, true, second.substring(2));
+            assertThat(client.answer(call).body()).isEqualTo("done");
+            assertThat(calls.request().body()).isEqualTo(first + second);
+
+            int large = client.request("POST", "/a.B/C", false, "content-type", "application/grpc");
+            client.data(large, false, "\0\1\0\0\0");
+            assertThat(client.answer(large).head().toString()).contains("grpc-status");
+            assertThat(calls.requests()).hasSize(1);
+        }
     }
 }

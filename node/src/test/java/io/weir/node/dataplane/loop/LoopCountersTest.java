@@ -10,6 +10,7 @@ import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which failures count against an endpoint. */
 final class LoopCountersTest {
     private final Set<Character> ejected = new TreeSet<>();
-    private final LoopCounters counters = new LoopCounters(status -> ejected.add((char) ('A' + status.slot())));
+    private final LoopCounters counters =
+            new LoopCounters(status -> ejected.add((char) ('A' + TestUpstream.index(status))));
     private UpstreamPlan upstream =
             TestUpstream.weights(1, 1, 1).sticky(new Sticky.Cookie("weir")).plan();
     private long now;
@@ -48,17 +50,16 @@ final class LoopCountersTest {
         EndpointStatus.EndpointStatuses statuses = new EndpointStatus.EndpointStatuses();
         EndpointStatus busy = statuses.of("app", "busy");
         counters.begun(busy);
+        EndpointStatus idle = statuses.of("app", "idle");
+        counters.begun(idle);
+        counters.ended(idle);
+        Snapshots empty = new Snapshots();
+        empty.onRemoval(counters::retain);
+        empty.forgetRemoved(consumer -> false, () -> {});
+
         List<EndpointObservation> seen = new ArrayList<>();
-        for (int pod = 0; pod < 5 * LoopCounters.MIN_SWEEP; pod++) {
-            EndpointStatus status = statuses.of("app", "pod-" + pod);
-            counters.begun(status);
-            counters.ended(status);
-            if (pod % 100 == 0) {
-                seen.clear();
-                counters.collect(seen);
-            }
-        }
-        assertThat(seen).hasSizeLessThan(3 * LoopCounters.MIN_SWEEP);
+        counters.collect(seen);
+        assertThat(seen).extracting(EndpointObservation::endpoint).containsExactly(busy);
         assertThat(counters.inFlight(busy)).isOne();
         assertThat(statuses.of("app", "busy")).isSameAs(busy);
     }

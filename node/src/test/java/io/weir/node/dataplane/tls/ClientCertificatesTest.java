@@ -86,6 +86,12 @@ class ClientCertificatesTest {
                 .flatMap(engine -> Stream.of(
                         row(engine, "mode: required", GOOD, true, "one of the authority's"),
                         row(engine, "mode: required", BELOW, true, "below an intermediate that it sends along"),
+                        row(
+                                engine,
+                                "mode: required, ed25519: true",
+                                CLIENTS.leaf("modern").client().ed25519().issue(),
+                                true,
+                                "with a key of Ed25519"),
                         row(engine, "mode: required", null, false, "none where one is required"),
                         row(engine, "mode: optional", null, true, "none where one is optional"),
                         row(engine, "mode: optional", GOOD, true, "one where one is optional"),

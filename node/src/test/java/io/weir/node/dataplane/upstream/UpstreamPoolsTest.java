@@ -16,6 +16,7 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestUpstream;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class UpstreamPoolsTest {
@@ -36,10 +37,16 @@ class UpstreamPoolsTest {
                 pools.closed(passing);
             }
         }
-        events.runPendingTasks();
+        Snapshots empty = new Snapshots();
+        AtomicBoolean again = new AtomicBoolean();
+        empty.onRemoval(one::retain);
+        empty.onRemoval(other::retain);
+        empty.forgetRemoved(consumer -> false, () -> again.set(true));
+
+        assertThat(again).isTrue();
 
         assertThat(limits.size()).isEqualTo(1);
-        assertThat(limits.join(lasting.status().slot()).hasRoom(1))
+        assertThat(limits.join(lasting.status()).hasRoom(1))
                 .as("its connection still counts")
                 .isFalse();
     }

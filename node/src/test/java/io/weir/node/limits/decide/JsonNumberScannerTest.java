@@ -3,6 +3,7 @@ package io.weir.node.limits.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,14 +23,16 @@ class JsonNumberScannerTest {
             /usage/total | {'usage': {'total': '9'}} {'usage': {'total': [9]}}         | 0
             /usage/total | {'usage': {'total': -9}} {'usage': {'total': 1-2}}          | 0
             /usage/total | ]]}, {'ok': true, 'usage': {'a': [{}, []], 'total': 5}}     | 5
+            /usage/total | [{'usage': {'total': 3}}, {'usage': {'total': 8}}, [{'usage': {'total': 9}}]] | 8
+            /1/n         | [{'n': 9}, {'n': 4}]                                        | 4
             /items/1/n   | {'items': [{'n': 9}, {'n': 4}, {'n': 9}]}                   | 4
             /a~1b/ü      | {'a/b': {'ü': 6}}                                          | 6
             """)
     void findsTheNumberAtThePointerOnly(String pointer, String json, double expected) {
-        JsonNumberScanner scanner = new JsonNumberScanner(pointer);
+        JsonNumberScanner scanner = new JsonNumberScanner(List.of(pointer));
         for (byte next : json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)) {
             scanner.take(next);
         }
-        assertThat(scanner.highest()).isEqualTo(expected);
+        assertThat(scanner.highest(List.of(pointer))).isEqualTo(expected);
     }
 }

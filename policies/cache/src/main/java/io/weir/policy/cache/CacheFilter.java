@@ -248,15 +248,37 @@ public final class CacheFilter implements Filter {
         PendingFetch other = store.flight(key);
         if (other != null) {
             store.stats.coalesced.increment();
-        } else {
-            BackgroundFetch.begin(store, exchange, asked, null, why);
-            other = store.flight(key);
+            await(exchange, asked, other, 1, why);
+            return Outcome.WAIT;
         }
-        if (other == null) {
+        BackgroundFetch.begin(store, exchange, asked, null, why);
+        PendingFetch own = store.flight(key);
+        if (own == null) {
             return pass(exchange, why, "range");
         }
-        await(exchange, asked, other, 1, why);
+        awaitFill(exchange, asked, own, why);
         return Outcome.WAIT;
+    }
+
+    /** The request that began the fetch is a miss, although the cache serves it. */
+    private void awaitFill(FilterContext exchange, CacheRequest asked, PendingFetch own, String why) {
+        own.await(exchange, true, () -> {
+            if (store.isPending(own, true) && waited(exchange) < MAX_RANGE_WAIT_NANOS) {
+                exchange.resume(Outcome.WAIT);
+                awaitFill(exchange, asked, own, why);
+                return;
+            }
+            CachedResponse stored = store.find(asked, exchange.head());
+            if (stored != null
+                    && CacheReuse.of(asked.control(), stored.at(System.nanoTime())) == CacheReuse.FRESH
+                    && CacheResponder.send(exchange, asked, stored)) {
+                CacheStatus.stored(exchange, why, stored.head().status());
+                exchange.log().cache("miss");
+                exchange.resume(Outcome.RESPONDED);
+            } else {
+                resume(exchange, asked, own, 1, why);
+            }
+        });
     }
 
     /** A HEAD does not trigger a full fetch, but its response updates the stored entry. */

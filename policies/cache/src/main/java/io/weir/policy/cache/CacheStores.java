@@ -328,7 +328,9 @@ public final class CacheStores implements Caches {
 
         /** Starts a short backoff. */
         void failed(String member) {
-            backoffUntil.put(member, clock.getAsLong() + BACKOFF_NANOS);
+            long now = clock.getAsLong();
+            backoffUntil.values().removeIf(until -> now - until >= 0);
+            backoffUntil.put(member, now + BACKOFF_NANOS);
         }
     }
 }

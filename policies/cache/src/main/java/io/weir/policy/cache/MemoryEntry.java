@@ -9,9 +9,6 @@ import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +75,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
 
     /** Decodes the record. The entry must be retained. */
     CachedResponse decoded() {
-        return EntryBytes.read(this, memory.routes());
+        return EntryBytes.read(this);
     }
 
     StoredBody body() {
@@ -122,12 +119,12 @@ class MemoryEntry extends CacheSlot implements StoredBody {
 
     void cleared() {}
 
-    /** The storage of one cache's entries. */
-    record Memory(SlabAllocator slabs, RouteIds routes) {}
+    /** What the entries of one route share. */
+    record Memory(SlabAllocator slabs, String route) {}
 
     /** Null if memory is full or the response cannot be encoded. */
     static @Nullable MemoryEntry of(Memory memory, String key, CachedResponse stored) {
-        EntryBytes record = EntryBytes.of(key, stored, memory.routes());
+        EntryBytes record = EntryBytes.of(key, stored);
         if (record == null) {
             return null;
         }
@@ -175,31 +172,30 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         private static final int BODY = 12;
         private static final int LIFETIME = 16;
         private static final int NOW_SECONDS = 20;
-        private static final int ROUTE = 24;
-        private static final int KEY = 26;
-        private static final int TAGS = 28;
-        private static final int FIXED = 30;
+        private static final int KEY = 24;
+        private static final int TAGS = 26;
+        private static final int FIXED = 28;
         private static final long NANOS = 1_000_000_000L;
 
         private final CachedResponse stored;
-        private final int route;
+
         private final byte[] key;
         private final byte[] tags;
 
-        private EntryBytes(CachedResponse stored, int route, byte[] key, byte[] tags) {
+        private EntryBytes(CachedResponse stored, byte[] key, byte[] tags) {
             this.stored = stored;
-            this.route = route;
+
             this.key = key;
             this.tags = tags;
         }
 
         /** Null if a string is too long or the entry would not survive a round trip. */
-        static @Nullable EntryBytes of(String key, CachedResponse stored, RouteIds routes) {
+        static @Nullable EntryBytes of(String key, CachedResponse stored) {
             byte[] keyBytes = key.getBytes(StandardCharsets.ISO_8859_1);
             byte[] tags = String.join(" ", stored.place().tags()).getBytes(StandardCharsets.ISO_8859_1);
-            int route = routes.number(stored.route());
-            boolean fits = keyBytes.length <= MAX_TEXT && tags.length <= MAX_TEXT && route >= 0;
-            return fits && isReadable(stored) ? new EntryBytes(stored, route, keyBytes, tags) : null;
+
+            boolean fits = keyBytes.length <= MAX_TEXT && tags.length <= MAX_TEXT;
+            return fits && isReadable(stored) ? new EntryBytes(stored, keyBytes, tags) : null;
         }
 
         /** Directives can remove the very headers that control caching. */
@@ -231,7 +227,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
             to.putInt(at + BODY, bodyLength);
             to.putInt(at + LIFETIME, (int) Math.min(Integer.MAX_VALUE, stored.lifetime()));
             to.putInt(at + NOW_SECONDS, (int) stored.head().nowSeconds());
-            to.putShort(at + ROUTE, (short) route);
+
             to.putShort(at + KEY, (short) key.length);
             to.putShort(at + TAGS, (short) tags.length);
             to.put(at + FIXED, key);
@@ -239,7 +235,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
             to.put(at + FIXED + key.length + tags.length, head);
         }
 
-        static CachedResponse read(MemoryEntry entry, RouteIds routes) {
+        static CachedResponse read(MemoryEntry entry) {
             ByteBuffer from = entry.slab();
             int at = entry.at();
             int keyLength = from.getShort(at + KEY) & MAX_TEXT;
@@ -252,7 +248,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
                     entry,
                     entry.body(),
                     key,
-                    routes.name(from.getShort(at + ROUTE) & MAX_TEXT),
+                    entry.memory.route(),
                     PurgeTarget.of(key, tags.isEmpty() ? List.of() : List.of(tags.split(" ", -1))),
                     head(head, from.getInt(at + NOW_SECONDS) & 0xFFFFFFFFL),
                     head,
@@ -304,34 +300,6 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         /** Whether it is stale at that time. */
         static boolean isStale(ByteBuffer from, int at, long nowNanos) {
             return (nowNanos - from.getLong(at + BORN)) / NANOS >= from.getInt(at + LIFETIME);
-        }
-    }
-
-    /** Maps route names to the compact ids stored in entries. Thread-safe. */
-    static final class RouteIds {
-        private static final int MAX = 0xFFFF;
-
-        private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
-        private final List<String> names = new CopyOnWriteArrayList<>();
-
-        /** Returns -1 if the table is full. */
-        int number(String name) {
-            Integer known = numbers.get(name);
-            return known != null ? known : add(name);
-        }
-
-        private synchronized int add(String name) {
-            if (names.size() >= MAX) {
-                return -1;
-            }
-            return numbers.computeIfAbsent(name, any -> {
-                names.add(name);
-                return names.size() - 1;
-            });
-        }
-
-        String name(int number) {
-            return names.get(number);
         }
     }
 }

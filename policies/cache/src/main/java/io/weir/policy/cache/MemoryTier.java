@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import io.weir.policy.cache.MemoryEntry.EntryBytes;
-import io.weir.policy.cache.MemoryEntry.RouteIds;
 import io.weir.policy.cache.memory.SlabAllocator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,14 +22,19 @@ final class MemoryTier {
     private static final int ROUNDS = 8;
     private static final int AT_ONCE = 16;
 
-    private final MemoryEntry.Memory memory;
+    private final SlabAllocator slabs;
+
+    /** By route, while an entry refers to it. */
+    private final Cache<String, MemoryEntry.Memory> routes =
+            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+
     private final Cache<CacheSlot, CacheSlot> slots;
     private final Decoded decoded;
     private final CacheStats stats;
 
     MemoryTier(long max, CacheStats figures) {
         this.stats = figures;
-        memory = new MemoryEntry.Memory(new SlabAllocator(max), new RouteIds());
+        slabs = new SlabAllocator(max);
         decoded = new Decoded(max);
         slots = Caffeine.newBuilder()
                 .maximumWeight(max - max / LEFT_FREE)
@@ -101,6 +105,7 @@ final class MemoryTier {
     }
 
     private @Nullable MemoryEntry entry(String key, CachedResponse stored) {
+        MemoryEntry.Memory memory = routes.get(stored.route(), route -> new MemoryEntry.Memory(slabs, route));
         MemoryEntry entry = MemoryEntry.of(memory, key, stored);
         for (int round = 0; entry == null && round < ROUNDS && makeRoom(); round++) {
             entry = MemoryEntry.of(memory, key, stored);
@@ -200,14 +205,14 @@ final class MemoryTier {
 
     /** The allocated off-heap bytes. */
     long taken() {
-        return memory.slabs().used();
+        return slabs.used();
     }
 
     /** Clears the tier and frees its memory, unless a body is still being sent. */
     boolean close() {
         clear();
         slots.cleanUp();
-        return memory.slabs().close();
+        return slabs.close();
     }
 
     /** Stored under the key of a URL whose responses vary. */

@@ -122,14 +122,14 @@ public record ByteRanges(Kind kind, List<Part> parts) {
         if (text.isEmpty()) {
             return EMPTY;
         }
-        if (text.length() > MAX_DIGITS) {
-            return BAD;
-        }
+
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) < '0' || text.charAt(i) > '9') {
                 return BAD;
             }
         }
-        return Long.parseLong(text);
+        // RFC 9110 §14.1.2: a larger number is valid, and lies beyond any file.
+        String digits = text.length() > MAX_DIGITS ? text.replaceFirst("^0+(?=.)", "") : text;
+        return digits.length() > MAX_DIGITS ? Long.MAX_VALUE - 1 : Long.parseLong(digits);
     }
 }

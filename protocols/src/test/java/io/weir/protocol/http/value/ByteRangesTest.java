@@ -43,7 +43,7 @@ final class ByteRangesTest {
             bytes 0-1             | 10   | WHOLE         | malformed
             bytes=0-1, x          | 10   | WHOLE         | malformed in one part
             lines=0-1             | 10   | WHOLE         | another unit
-            bytes=99999999999999999999- | 10 | WHOLE     | no number
+            bytes=99999999999999999999- | 10 | UNSATISFIABLE | beyond any file
             bytes=0-0,500-500     | 1000 | 0-1 500-501   | two parts
             bytes=500-500, 0-0    | 1000 | 500-501 0-1   | in the order that they are asked for
             bytes=0-9,,,500-      | 1000 | 0-10 500-1000 | elements that are empty

@@ -1,0 +1,36 @@
+package io.weir.config.model;
+
+import io.weir.config.model.Route.Match;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a team may claim. An empty list does not restrict.
+ *
+ * @param hosts exact, or {@code *.example.com} for one or more labels
+ * @param paths prefixes of whole segments, without a trailing slash
+ */
+public record Scope(List<String> hosts, List<String> paths, List<String> consumerGroups) {
+    public static final Scope ALL = new Scope(List.of(), List.of(), List.of());
+
+    /** @param host exact or a wildcard; empty for every host */
+    public boolean hasHost(String host) {
+        return hosts.isEmpty()
+                || hosts.stream()
+                        .anyMatch(own -> own.equals(host)
+                                || own.startsWith("*.")
+                                        && host.endsWith(own.substring(1))
+                                        && !host.startsWith(Match.REGEX));
+    }
+
+    /** Whether it has this path and all below it. */
+    public boolean hasPath(String path) {
+        return paths.isEmpty() || paths.stream().anyMatch(own -> path.equals(own) || path.startsWith(own + "/"));
+    }
+
+    /** The prefix without a trailing slash, if it is a plain path other than the root. */
+    public static Optional<String> prefix(String text) {
+        return Optional.of(text.replaceFirst("/$", ""))
+                .filter(path -> path.matches("(/[\\w~-][\\w.~-]*|/\\.[\\w-][\\w.~-]*)+"));
+    }
+}

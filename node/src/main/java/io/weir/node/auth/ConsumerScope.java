@@ -1,0 +1,57 @@
+package io.weir.node.auth;
+
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.Identity;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Confines the callers that a policy identifies to {@code consumer-groups}. Its credentials may name any consumer and any group. */
+final class ConsumerScope {
+    private final Set<String> groups;
+    private final String keyPrefix;
+    private final ConsumerIndex consumers;
+
+    ConsumerScope(List<String> groups, ConsumerIndex consumers) {
+        this.groups = Set.copyOf(groups);
+        this.consumers = consumers;
+        keyPrefix = String.join(",", new TreeSet<>(groups)) + "\0";
+    }
+
+    /** Null if it has the name of a consumer that is in none of the groups. */
+    @Nullable
+    Identity confine(Identity identity) {
+        ConsumerPlan claimed = identity.consumer();
+        ConsumerPlan known = consumers.find(claimed.name());
+        if (known != null && Collections.disjoint(known.groups(), groups)) {
+            return null;
+        }
+        Set<String> kept = new LinkedHashSet<>(claimed.groups());
+        kept.removeIf(group ->
+                !groups.contains(group) && (known == null || !known.groups().contains(group)));
+        if (known != null && kept.size() == claimed.groups().size()) {
+            return identity;
+        }
+        // A caller that is no consumer does not share the limits of one with its name elsewhere.
+        ConsumerPlan plan = known != null
+                ? claimed.withGroups(kept)
+                : new ConsumerPlan(
+                        claimed.name(),
+                        kept,
+                        claimed.knownGroups(),
+                        "",
+                        false,
+                        (keyPrefix + claimed.name()).getBytes(StandardCharsets.UTF_8));
+        return new Identity(
+                plan,
+                identity.method(),
+                identity.scopes(),
+                identity.claims(),
+                IdentityHeaders.lines(plan),
+                identity.lifetime());
+    }
+}
