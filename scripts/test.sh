@@ -157,6 +157,26 @@ run_faults() {
     exit $status
 }
 
+# run_soak [MINUTES]
+run_soak() {
+    failure=2
+    [ $# -le 1 ] || fail "usage: weir test --soak [MINUTES]"
+    minutes=${1:-60}
+    echo "$minutes" | grep -qxE '[1-9][0-9]{0,2}' || fail "'$minutes' is no number of minutes (expected 1 to 999)"
+    find_java
+    find_maven
+    cd "$root"
+    mkdir -p target
+    rm -f node/target/soak.txt
+    echo "weir: soak test for $minutes min, after the build. The samples appear in node/target/soak.txt" >&2
+    status=0
+    maven -Punlinted -Dweir.specs.phase=none -am -pl node -Dtest=ProcessSoakTest "-Dweir.soak=$minutes" test \
+        >target/soak.log 2>&1 || status=1
+    [ $status = 0 ] || tail -n 40 target/soak.log
+    [ ! -f node/target/soak.txt ] || cat node/target/soak.txt
+    exit $status
+}
+
 run_tests() {
     case ${1:-} in
     --fast)
@@ -166,6 +186,10 @@ run_tests() {
     --faults)
         shift
         run_faults "$@"
+        ;;
+    --soak)
+        shift
+        run_soak "$@"
         ;;
     --fuzz)
         shift
@@ -185,6 +209,7 @@ run_tests() {
     command -v rpmbuild >/dev/null || missing="$missing rpm"
     # An ACME server for tests, with its DNS.
     command -v pebble >/dev/null && command -v pebble-challtestsrv >/dev/null || missing="$missing pebble"
+    PATH=$PATH:/usr/sbin command -v knotd >/dev/null || missing="$missing knot"
     command -v prometheus >/dev/null || missing="$missing prometheus"
     PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
     PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"

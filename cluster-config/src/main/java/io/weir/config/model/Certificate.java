@@ -1,6 +1,7 @@
 package io.weir.config.model;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,7 +40,8 @@ public record Certificate(String name, Source source) {
                 AcmeKey key,
                 Optional<SecretRef> trust,
                 Optional<ExternalAccount> account,
-                Optional<String> profile)
+                Optional<String> profile,
+                Optional<DnsUpdates> dns)
                 implements Source {
             public Acme {
                 hosts = List.copyOf(hosts);
@@ -53,6 +55,8 @@ public record Certificate(String name, Source source) {
         HTTP_01,
         /** A certificate in a handshake on port 443 (RFC 8737). */
         TLS_ALPN_01,
+        /** A TXT record for each order (RFC 8555 §8.4). Allows wildcards. */
+        DNS_01,
         /** A permanent TXT record that names the account (draft-ietf-acme-dns-persist). Allows wildcards. */
         DNS_PERSIST_01;
 
@@ -60,6 +64,29 @@ public record Certificate(String name, Source source) {
         public String word() {
             return EnumNames.of(this);
         }
+    }
+
+    /**
+     * How the records of {@code dns-01} are written.
+     *
+     * @param alias the name to write, to which a CNAME leads from {@code _acme-challenge}
+     * @param propagation how long all name servers need to get a change
+     */
+    public record DnsUpdates(Provider provider, Optional<String> alias, Duration propagation) {
+        public sealed interface Provider {}
+
+        /**
+         * RFC 2136, signed with TSIG.
+         *
+         * @param zone empty if the server is asked for it
+         * @param secret in base64
+         */
+        public record NameServer(HostPort server, Optional<String> zone, String key, String algorithm, SecretRef secret)
+                implements Provider {}
+
+        /** @param token sent as a bearer token, or with a user as the password of basic authentication */
+        public record Webhook(URI url, Optional<String> user, Optional<SecretRef> token, Optional<SecretRef> trust)
+                implements Provider {}
     }
 
     /** Key types for ACME certificates. */

@@ -64,19 +64,27 @@ final class CertificateReader {
                     fields.required("directory", ServerUrls::secure, ServerUrls.SECURE, NOWHERE),
                     hosts(fields),
                     fields.value("contact", AcmeReader::contact, CONTACT),
-                    fields.value("challenge", AcmeReader::challenge, "http-01, tls-alpn-01 or dns-persist-01")
-                            .orElse(Challenge.HTTP_01),
+                    fields.value("challenge", AcmeReader::challenge, "http-01, tls-alpn-01, dns-01 or dns-persist-01")
+                            .orElse(fields.has("dns") ? Challenge.DNS_01 : Challenge.HTTP_01),
                     fields.value("key", AcmeReader::key, "ec or rsa").orElse(AcmeKey.EC),
                     fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
                     fields.child("external-account", "key-id and secret").map(AcmeReader::account),
-                    fields.value("profile", ValueParsers::name, "a profile of the server, e.g. shortlived"));
+                    fields.value("profile", ValueParsers::name, "a profile of the server, e.g. shortlived"),
+                    fields.child("dns", DnsUpdatesReader.EXPECTED).map(DnsUpdatesReader::read));
             fields.end();
+            if (acme.challenge() == Challenge.DNS_01 && !fields.has("dns")) {
+                fields.missing("dns", DnsUpdatesReader.EXPECTED);
+            } else if (acme.challenge() != Challenge.DNS_01 && fields.has("dns")) {
+                fields.mistake("dns", "has no effect with " + acme.challenge().word(), "challenge: dns-01");
+            }
             for (String host : acme.hosts()) {
-                if (host.startsWith("*") && acme.challenge() != Challenge.DNS_PERSIST_01) {
+                if (host.startsWith("*")
+                        && acme.challenge() != Challenge.DNS_01
+                        && acme.challenge() != Challenge.DNS_PERSIST_01) {
                     fields.mistake(
                             "hosts",
                             "has \"" + host + "\", which " + acme.challenge().word() + " cannot validate",
-                            "challenge: dns-persist-01, or names without a wildcard");
+                            "challenge: dns-01 or dns-persist-01, or names without a wildcard");
                 }
             }
             return acme;

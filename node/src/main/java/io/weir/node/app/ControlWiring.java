@@ -253,7 +253,7 @@ final class ControlWiring {
         ClusterHealth health =
                 ClusterHealth.start(system, settings.name(), snapshots, dataPlane, dataPlane, sessions::returning, dns);
         telemetry.watch(membership.view(), config, health);
-        CertificateService certificates = keys.open(system, snapshots, telemetry);
+        CertificateService certificates = keys.open(system, snapshots, new OutboundCalls(), telemetry);
         NodeInfo facts = new NodeInfo(
                 settings.name(),
                 BuildVersion.text(),

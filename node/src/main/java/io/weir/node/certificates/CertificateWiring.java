@@ -7,6 +7,7 @@ import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.secrets.Vault;
+import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TicketKeys;
@@ -51,10 +52,10 @@ public record CertificateWiring(
     }
 
     /** Starts the renewal by ACME, registers the metrics, and returns the service for the admin API. */
-    public CertificateService open(ActorSystem<?> system, Snapshots snapshots, Metrics metrics) {
+    public CertificateService open(ActorSystem<?> system, Snapshots snapshots, HttpCalls calls, Metrics metrics) {
         AcmeOrders orders = AcmeOrders.start(
                 system,
-                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, InstantSource.system()),
+                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, calls, InstantSource.system()),
                 () -> snapshots.current().document(),
                 listener -> snapshots.onActivate(snapshot -> listener.run()));
         metrics.gauges(

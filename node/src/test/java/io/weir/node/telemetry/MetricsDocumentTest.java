@@ -84,7 +84,7 @@ class MetricsDocumentTest {
             new KubernetesWiring(system, settings, snapshots, Sealer.UNAVAILABLE).registerMetrics(metrics);
             ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);
             CertificateWiring.start(settings, Sealer.UNAVAILABLE, LocalSecrets.NO_CLUSTER, system)
-                    .open(system, snapshots, metrics);
+                    .open(system, snapshots, new OutboundCalls(), metrics);
             new IdentityProviders(
                             new OutboundCalls(),
                             ref -> new byte[0],

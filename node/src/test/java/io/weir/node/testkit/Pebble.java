@@ -79,6 +79,15 @@ public final class Pebble implements AutoCloseable {
                 "-tlsalpn01=",
                 "-management=",
                 "-defaultIPv6=");
+        return startWith(dns, httpPort, tlsPort, bound);
+    }
+
+    /** The same with another name server, for dns-01. */
+    public Pebble startWith(String dns) {
+        return startWith(dns, 1, 1, false);
+    }
+
+    private Pebble startWith(String dns, int httpPort, int tlsPort, boolean bound) {
         try {
             Files.writeString(folder.resolve("acme.json"), config(httpPort, tlsPort, bound));
         } catch (IOException e) {

@@ -3,9 +3,11 @@ package io.weir.node.certificates.acme;
 import static io.weir.config.model.Certificate.Challenge.DNS_PERSIST_01;
 
 import io.weir.config.model.Certificate.AcmeKey;
+import io.weir.config.model.Certificate.DnsUpdates;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.certificates.AcmeChallenges;
 import io.weir.node.certificates.decide.CertificateHosts;
+import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -15,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,7 @@ import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
 import org.shredzone.acme4j.connector.Resource;
@@ -58,9 +62,11 @@ final class AcmeClient {
     private final AcmeAccounts accounts;
     private final AcmeChallenges challenges;
     private final Secrets secrets;
+    private final HttpCalls calls;
     private final Timeouts bounds;
 
-    AcmeClient(AcmeAccounts accounts, AcmeChallenges challenges, Secrets secrets, Timeouts bounds) {
+    AcmeClient(AcmeAccounts accounts, AcmeChallenges challenges, Secrets secrets, HttpCalls calls, Timeouts bounds) {
+        this.calls = calls;
         this.accounts = accounts;
         this.challenges = challenges;
         this.secrets = secrets;
@@ -131,7 +137,8 @@ final class AcmeClient {
         Duration time = bounds.order()
                 .plus(bounds.order()
                         .dividedBy(SHARE_OF_A_HOST)
-                        .multipliedBy(terms.hosts().size()));
+                        .multipliedBy(terms.hosts().size()))
+                .plus(terms.dns().map(DnsUpdates::propagation).orElse(Duration.ZERO));
         return order(terms, held, Instant.now().plus(time));
     }
 
@@ -151,9 +158,7 @@ final class AcmeClient {
                 login = accounts.renew(login, terms);
                 order = newOrder(login, terms, Optional.empty());
             }
-            for (Authorization authorization : order.getAuthorizations()) {
-                prove(authorization, login, terms, bound);
-            }
+            proveAll(order.getAuthorizations(), login, terms, bound);
             require(pollUntil(order, READY, bound), order);
             KeyPair keys = AcmeKeys.of(terms.key());
             if (order.getStatus() == Status.READY) {
@@ -214,6 +219,31 @@ final class AcmeClient {
                 challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString();
         return "_validation-persist." + host + ". TXT \"" + issuer + "; accounturi=" + login.getAccountLocation()
                 + (terms.hosts().contains("*." + host) ? "; policy=wildcard" : "") + "\"";
+    }
+
+    /** All records of dns-01 are written first, so that they spread at the same time. */
+    private void proveAll(List<Authorization> all, Login login, Acme terms, Instant bound)
+            throws AcmeException, OrderFailure, InterruptedException {
+        try (DnsRecords records =
+                terms.dns().map(dns -> new DnsRecords(dns, secrets, calls)).orElse(null)) {
+            if (records != null) {
+                for (Authorization authorization : all) {
+                    if (authorization.getStatus() != Status.VALID) {
+                        records.add(
+                                authorization.getIdentifier().getValue(),
+                                authorization
+                                        .findChallenge(Dns01Challenge.class)
+                                        .orElseThrow(
+                                                () -> PublishedChallenge.notOffered(terms.challenge(), authorization))
+                                        .getDigest());
+                    }
+                }
+                records.awaitPropagation();
+            }
+            for (Authorization authorization : all) {
+                prove(authorization, login, terms, bound);
+            }
+        }
     }
 
     private void prove(Authorization authorization, Login login, Acme terms, Instant bound)
@@ -310,7 +340,7 @@ final class AcmeClient {
                     OrderAttempt.await(challenges.openHttp(http.getToken(), http.getAuthorization()));
                     yield new PublishedChallenge(http, () -> challenges.closeHttp(http.getToken()));
                 }
-                case DNS_PERSIST_01 ->
+                case DNS_01, DNS_PERSIST_01 ->
                     new PublishedChallenge(
                             authorization
                                     .<Challenge>findChallenge(kind.word())

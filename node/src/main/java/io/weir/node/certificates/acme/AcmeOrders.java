@@ -15,6 +15,7 @@ import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Vault;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,6 +41,7 @@ public final class AcmeOrders implements CertificateOrders {
                 new AcmeAccounts(ports.vault, ports.secrets),
                 ports.challenges,
                 ports.secrets,
+                ports.calls,
                 AcmeClient.Timeouts.DEFAULT);
         clock = ports.clock;
         history = new OrderHistory(ports.vault);
@@ -61,6 +63,7 @@ public final class AcmeOrders implements CertificateOrders {
             AcmeChallenges challenges,
             Certificates certificates,
             Secrets secrets,
+            HttpCalls calls,
             InstantSource clock) {}
 
     /**

@@ -155,9 +155,10 @@ public record OrderState(
         public static OrderFingerprint of(Acme acme) {
             List<Object> result = new ArrayList<>(List.of(acme.directory(), new TreeSet<>(acme.hosts()), acme.key()));
             acme.profile().ifPresent(result::add);
-            return new OrderFingerprint(
-                    digest(List.of(result, acme.contact(), acme.challenge(), acme.trust(), acme.account())),
-                    digest(result));
+            List<Object> all =
+                    new ArrayList<>(List.of(result, acme.contact(), acme.challenge(), acme.trust(), acme.account()));
+            acme.dns().ifPresent(all::add);
+            return new OrderFingerprint(digest(all), digest(result));
         }
 
         /** The account id. Orders with the same directory, contact and external account share one. */

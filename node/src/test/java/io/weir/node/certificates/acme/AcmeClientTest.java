@@ -8,6 +8,7 @@ import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.certificates.acme.BoundedHttpClient.WholeBody;
 import io.weir.node.certificates.acme.ScriptedServer.Reply;
+import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
@@ -63,6 +64,7 @@ final class AcmeClientTest {
                 new AcmeAccounts(new MemoryVault(), secrets),
                 new NoChallenges(),
                 secrets,
+                new OutboundCalls(),
                 new AcmeClient.Timeouts(Duration.ofMillis(100), patience));
         try {
             client.order(terms, Optional.empty());

@@ -9,6 +9,7 @@ import io.weir.node.certificates.ClusterChallenges;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
+import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Vault;
@@ -46,7 +47,7 @@ record Member(
         List<Runnable> listeners = new CopyOnWriteArrayList<>();
         AcmeOrders orders = AcmeOrders.start(
                 system,
-                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, clock),
+                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, new OutboundCalls(), clock),
                 live::get,
                 listener -> {
                     listeners.add(listener);

@@ -11,6 +11,7 @@ import io.weir.node.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.certificates.acme.OrderAttempt.Outcome;
 import io.weir.node.certificates.acme.ScriptedServer.Reply;
 import io.weir.node.certificates.decide.OrderState;
+import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
@@ -53,6 +54,7 @@ final class OrderAttemptTest {
                 new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
+                new OutboundCalls(),
                 new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
     }
 
@@ -223,6 +225,6 @@ final class OrderAttemptTest {
         assertThat(problem("hosts: ['*.shop.test'], challenge: dns-persist-01"))
                 .contains("_validation-persist.shop.test. TXT \"ca.test; accounturi="
                         + server.directory().replace("/dir", "/account/1") + "; policy=wildcard\"");
-        assertThatThrownBy(() -> terms("hosts: ['*.shop.test']")).hasMessageContaining("challenge: dns-persist-01");
+        assertThatThrownBy(() -> terms("hosts: ['*.shop.test']")).hasMessageContaining("dns-01 or dns-persist-01");
     }
 }

@@ -8,6 +8,7 @@ import io.weir.node.certificates.acme.OrderAttempt.Outcome;
 import io.weir.node.certificates.acme.OrderScheduler.OrderCommand;
 import io.weir.node.certificates.acme.OrderScheduler.OrderPorts;
 import io.weir.node.certificates.acme.ScriptedServer.Reply;
+import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Vault.RecordId;
 import io.weir.node.testkit.MemoryVault;
@@ -86,6 +87,7 @@ final class OrderSchedulerTest {
                 new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
+                new OutboundCalls(),
                 new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
         InstantSource clock = InstantSource.system();
         OrderAttempt run = new OrderAttempt(
