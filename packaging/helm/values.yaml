@@ -10,6 +10,8 @@ image:
 core:
   # An odd number, at most 9.
   replicas: 3
+  # Whether `helm upgrade` goes on while a core node is not ready.
+  updateWhileDegraded: false
   # Raise the memory in `resources` by the same amount.
   heap: 512m
   resources:
@@ -77,6 +79,15 @@ serviceMonitor:
 
 # Node settings (docs/node-settings.md), such as weir.access-log.output: stdout.
 settings: {}
+
+# How long a pod goes on serving before it stops. The load balancer needs that time to notice: its checks' interval times their threshold.
+# auto: 70 with a LoadBalancer and the policy Local, otherwise 5.
+preStopSeconds: auto
+# 0: preStopSeconds and 60, which is more than weir.shutdown.delay, weir.shutdown.grace and 30 s together.
+terminationGracePeriodSeconds: 0
+
+# The user and group of the pods. 0 leaves them to the platform, as OpenShift requires.
+userId: 10001
 
 podAnnotations: {}
 podLabels: {}

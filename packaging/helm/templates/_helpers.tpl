@@ -31,6 +31,8 @@ metadata:
 {{- $values := $root.Values -}}
 {{- $own := get $values $role -}}
 {{- $name := include "weir.name" $root -}}
+{{- $checked := and (eq $values.service.type "LoadBalancer") (eq $values.service.externalTrafficPolicy "Local") -}}
+{{- $preStop := int (eq (toString $values.preStopSeconds) "auto" | ternary ($checked | ternary 70 5) $values.preStopSeconds) -}}
 metadata:
   labels:
     {{- include "weir.labels" $root | nindent 4 }}
@@ -47,13 +49,14 @@ spec:
   {{- end }}
   # Their variables would be taken for settings.
   enableServiceLinks: false
-  # More than weir.shutdown.delay, weir.shutdown.grace and 30 s together.
-  terminationGracePeriodSeconds: 60
+  terminationGracePeriodSeconds: {{ default (add $preStop 60) $values.terminationGracePeriodSeconds }}
   securityContext:
     runAsNonRoot: true
-    runAsUser: 10001
-    runAsGroup: 10001
-    fsGroup: 10001
+    {{- with $values.userId }}
+    runAsUser: {{ int64 . }}
+    runAsGroup: {{ int64 . }}
+    fsGroup: {{ int64 . }}
+    {{- end }}
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
     # Ports 80 and 443 without a capability.
@@ -118,7 +121,12 @@ spec:
         - { name: health, containerPort: 8181 }
       startupProbe: { httpGet: { path: /health/live, port: health }, periodSeconds: 1, failureThreshold: 120 }
       livenessProbe: { httpGet: { path: /health/live, port: health }, periodSeconds: 10, timeoutSeconds: 5 }
-      readinessProbe: { httpGet: { path: /health/ready, port: health }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
+      # In an update, a core node gets its partitions back before the next one stops. Before 1.34, Kubernetes ignores minReadySeconds here.
+      readinessProbe: { httpGet: { path: /health/ready, port: health }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2, successThreshold: {{ eq $role "core" | ternary 6 1 }} }
+      {{- with $preStop }}
+      # The pod stays ready meanwhile, so kube-proxy still sends it what the load balancer sends to its machine.
+      lifecycle: { preStop: { sleep: { seconds: {{ . }} } } }
+      {{- end }}
       resources: {{ toJson $own.resources }}
       securityContext:
         allowPrivilegeEscalation: false

@@ -1,3 +1,10 @@
+{{- /* An update stops the last pod even while another is down, and a PodDisruptionBudget does not prevent that. */ -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "weir.name" .) -}}
+{{- $ready := int (dig "status" "readyReplicas" 0 .) -}}
+{{- if and (lt $ready (int .spec.replicas)) (not $.Values.core.updateWhileDegraded) -}}
+{{- fail (printf "only %d of %d core nodes are ready, so an update could stop their majority; repair them first, or set core.updateWhileDegraded" $ready (int .spec.replicas)) -}}
+{{- end -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "weir.metadata" (list . "") }}
@@ -6,8 +13,6 @@ spec:
   replicas: {{ .Values.core.replicas }}
   # A node is not ready until a majority runs.
   podManagementPolicy: Parallel
-  # In an update, the last node gets its partitions back before the next one stops.
-  minReadySeconds: 10
   selector:
     matchLabels:
       {{- include "weir.selector" . | nindent 6 }}

@@ -1,8 +1,12 @@
 package io.weir.kubernetes;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -19,11 +23,15 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * JSON over HTTP to the API server. The library reads the credentials, reads tokens again after a minute or a 401, and repeats
@@ -35,6 +43,9 @@ final class ApiClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RETRIES = 3;
 
+    private static final String INCOMPLETE = "the response is not complete JSON";
+
+    private final Map<Kind, String> versions = new ConcurrentHashMap<>();
     private final HttpClient http;
     private final String server;
 
@@ -90,9 +101,49 @@ final class ApiClient implements AutoCloseable {
         }
     }
 
-    static String path(Kind kind, String namespace) {
-        return (kind.group().isEmpty() ? "/api/" : "/apis/") + kind.apiVersion()
-                + (namespace.isEmpty() ? "" : "/namespaces/" + namespace) + "/" + kind.plural();
+    /** In the version that the server is assumed to have. */
+    String path(Kind kind, String namespace) {
+        return (kind.group().isEmpty() ? "/api/" : "/apis/" + kind.group() + "/")
+                + versions.getOrDefault(kind, kind.version()) + (namespace.isEmpty() ? "" : "/namespaces/" + namespace)
+                + "/" + kind.plural();
+    }
+
+    /** Goes on to the next version of the kind. Returns false if all have been tried, and begins again. */
+    boolean tryOlderVersion(Kind kind) {
+        List<String> all = kind.versions();
+        int next = (all.indexOf(versions.getOrDefault(kind, kind.version())) + 1) % all.size();
+        versions.put(kind, all.get(next));
+        return next > 0;
+    }
+
+    /**
+     * Passes on the items of a list one at a time, since a page of 500 ConfigMaps may have 500 MiB.
+     *
+     * @return the list's {@code metadata}
+     */
+    JsonNode list(String target, String accept, Consumer<ObjectNode> items) throws IOException, InterruptedException {
+        JsonNode metadata = MissingNode.getInstance();
+        try (InputStream body = open(request(target, accept).forStreaming(), TIMEOUT.multipliedBy(2));
+                JsonParser parser = JSON.createParser(body)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException(INCOMPLETE);
+            }
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String field = parser.currentName();
+                if (parser.nextToken() == JsonToken.START_ARRAY && field.equals("items")) {
+                    while (parser.nextToken() == JsonToken.START_OBJECT) {
+                        items.accept(JSON.readTree(parser));
+                    }
+                } else if (field.equals("metadata")) {
+                    metadata = JSON.readTree(parser);
+                } else {
+                    parser.skipChildren();
+                }
+            }
+        } catch (JsonProcessingException e) {
+            throw new IOException(INCOMPLETE); // its message may quote a Secret
+        }
+        return metadata;
     }
 
     static String encode(String parameter) {
@@ -160,7 +211,7 @@ final class ApiClient implements AutoCloseable {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
             // Its message may quote a Secret.
-            throw new IOException("the response is not complete JSON");
+            throw new IOException(INCOMPLETE);
         }
     }
 

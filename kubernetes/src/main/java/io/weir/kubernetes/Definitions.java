@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,7 @@ final class Definitions implements Reflector.Sink {
 
     private final Map<String, String> versions = new HashMap<>();
     private boolean listed;
+    private boolean forbidden;
 
     @Override
     public JsonNode trim(ObjectNode object) {
@@ -50,28 +52,50 @@ final class Definitions implements Reflector.Sink {
     @Override
     public void notFound(boolean lasting) {}
 
+    @Override
+    public synchronized void forbidden() {
+        forbidden = true;
+        notifyAll();
+    }
+
+    /** Blocks until that is known. True also if the definitions cannot be read. */
+    synchronized boolean mayBeInstalled(Kind kind) throws InterruptedException {
+        while (!listed && !forbidden) {
+            wait();
+        }
+        return !kind.isCustom() || !listed || versions.containsKey(name(kind));
+    }
+
+    private static String name(Kind kind) {
+        return kind.plural() + "." + kind.group();
+    }
+
     /**
-     * Called after a 404 for a kind. If it is really absent, runs {@code absent} and blocks until its definition changes. An API server that is
+     * Called after a 404 for a kind. If it is really absent, runs {@code absent} with whether it is installed in another version, and blocks until its definition changes. An API server that is
      * starting also responds with 404, which must not remove any route.
      */
-    void awaitInstallation(Kind kind, boolean lasting, Runnable absent) throws InterruptedException {
-        String name = kind.plural() + "." + kind.group();
+    void awaitInstallation(Kind kind, boolean lasting, Consumer<Boolean> absent) throws InterruptedException {
+        String name = name(kind);
         String version;
         synchronized (this) {
-            while (!listed) {
+            while (!listed && !forbidden) {
                 wait();
             }
             version = versions.get(name);
         }
-        if (!kind.group().equals(Kind.GATEWAY.group()) && kind != Kind.WEIR_POLICY || version != null && !lasting) {
+        if (!kind.isCustom() || (version != null || !isListed()) && !lasting) {
             return;
         }
         LOG.info("{} is not installed in version {}, and is used as soon as it is", name, kind.version());
-        absent.run();
+        absent.accept(version != null);
         synchronized (this) {
-            while (Objects.equals(versions.get(name), version)) {
+            while (listed && Objects.equals(versions.get(name), version)) {
                 wait();
             }
         }
+    }
+
+    private synchronized boolean isListed() {
+        return listed;
     }
 }

@@ -35,11 +35,15 @@ public final class KubernetesController implements Controller {
         List<Thread> threads = new ArrayList<>();
         threads.add(thread("definitions", new Reflector(api, Definitions.RESOURCE, definitions, failures)::run));
         for (Kind kind : Kind.values()) {
-            Reflector.Resource resource =
-                    new Reflector.Resource(ApiClient.path(kind, ""), kind == Kind.SECRET ? OWN_SECRETS : "", false);
+            Reflector.Resource resource = new Reflector.Resource(
+                    api.path(kind, ""), () -> api.path(kind, ""), kind == Kind.SECRET ? OWN_SECRETS : "", false);
             threads.add(thread(
                     kind.plural(),
-                    new Reflector(api, resource, new KindSink(kind, reconciler, definitions, listed), failures)::run));
+                    new Reflector(
+                                    api,
+                                    resource,
+                                    new KindSink(kind, api, reconciler, definitions, failures, listed),
+                                    failures)::run));
         }
         threads.add(thread("status", reconciler.writer()::run));
         threads.add(thread("controller", () -> {
@@ -54,16 +58,19 @@ public final class KubernetesController implements Controller {
     }
 
     private static Settings settings(NodeSettings.Kubernetes settings) {
-        Optional<ObjectKey> service = settings.service()
-                .map(name -> name.split("/"))
-                .map(name -> new ObjectKey(Kind.SERVICE, name[0], name[1]));
         return new Settings(
                 settings.addressPool(),
-                service,
+                key(Kind.SERVICE, settings.service()),
                 "0.0.0.0",
                 settings.ingressClass(),
                 settings.trusted(),
-                settings.proxyProtocol());
+                settings.proxyProtocol(),
+                key(Kind.SECRET, settings.defaultCertificate()),
+                settings.externalNames());
+    }
+
+    private static Optional<ObjectKey> key(Kind kind, Optional<String> name) {
+        return name.map(text -> text.split("/")).map(pieces -> new ObjectKey(kind, pieces[0], pieces[1]));
     }
 
     private static Thread thread(String name, Job job) {
@@ -83,13 +90,27 @@ public final class KubernetesController implements Controller {
     /** EndpointSlices bypass the translation. */
     private static final class KindSink implements Reflector.Sink {
         private final Kind kind;
+        private final ApiClient api;
+        private final String name;
+        private final Reconciler reconciler;
+        private final ReadFailures failures;
         private final ObjectStore store;
         private final @Nullable PodTracker pods;
         private final Definitions definitions;
         private final CountDownLatch listed;
         private boolean counted;
 
-        KindSink(Kind kind, Reconciler reconciler, Definitions definitions, CountDownLatch listed) {
+        KindSink(
+                Kind kind,
+                ApiClient api,
+                Reconciler reconciler,
+                Definitions definitions,
+                ReadFailures failures,
+                CountDownLatch listed) {
+            this.api = api;
+            this.name = api.path(kind, "");
+            this.reconciler = reconciler;
+            this.failures = failures;
             this.kind = kind;
             this.store = reconciler.store();
             this.pods = kind == Kind.ENDPOINT_SLICE ? reconciler.pods() : null;
@@ -109,6 +130,11 @@ public final class KubernetesController implements Controller {
             } else {
                 pods.replaceAll(objects);
             }
+            reconciler.setUnreadable(kind, false);
+            count();
+        }
+
+        private void count() {
             if (!counted) {
                 counted = true;
                 listed.countDown();
@@ -135,7 +161,40 @@ public final class KubernetesController implements Controller {
 
         @Override
         public void notFound(boolean lasting) throws InterruptedException {
-            definitions.awaitInstallation(kind, lasting, () -> replaceAll(List.of()));
+            definitions.awaitInstallation(kind, lasting, installed -> {
+                if (installed) {
+                    failures.failed(
+                            name,
+                            kind.plural() + " are installed in a version that Weir cannot read (expected "
+                                    + String.join(" or ", kind.versions()) + ")");
+                    goOnWithout();
+                } else {
+                    replaceAll(List.of());
+                }
+            });
+        }
+
+        @Override
+        public boolean triesOtherPath() {
+            return api.tryOlderVersion(kind);
+        }
+
+        @Override
+        public void forbidden() throws InterruptedException {
+            if (definitions.mayBeInstalled(kind)) {
+                goOnWithout();
+            } else {
+                failures.succeeded(name);
+                notFound(true);
+            }
+        }
+
+        /** Objects that were listed before stay in use. */
+        private void goOnWithout() {
+            if (!counted && kind.isOptional()) {
+                reconciler.setUnreadable(kind, true);
+                count();
+            }
         }
     }
 }

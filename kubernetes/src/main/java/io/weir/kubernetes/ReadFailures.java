@@ -20,10 +20,14 @@ final class ReadFailures {
         this.report = report;
     }
 
-    synchronized void failed(String path, Exception cause) {
+    void failed(String path, Exception cause) {
+        failed(path, describe(path, cause));
+    }
+
+    synchronized void failed(String path, String text) {
         ControllerProblem before = oldestFirst.get(path);
         Instant since = before == null ? clock.instant() : before.since();
-        oldestFirst.put(path, new ControllerProblem(describe(path, cause), since));
+        oldestFirst.put(path, new ControllerProblem(text, since));
         report.accept(oldestFirst.values().stream().findFirst());
     }
 
@@ -35,10 +39,15 @@ final class ReadFailures {
 
     private static String describe(String path, Exception cause) {
         String reason = cause instanceof IOException ? cause.getMessage() : cause.toString();
+        String plural = path.substring(path.lastIndexOf('/') + 1);
+        if (cause instanceof ApiClient.StatusException status && status.code == 403) {
+            return "the controller lacks the right to list and watch " + plural
+                    + " in all namespaces: their changes are not applied, and once the controller has restarted, only those of pods are ("
+                    + reason + ")";
+        }
         return cause instanceof IOException && !(cause instanceof ApiClient.StatusException)
                 ? "the Kubernetes API server is unreachable: routes and endpoints stay as they are (" + reason + ")"
-                : path.substring(path.lastIndexOf('/') + 1)
-                        + " cannot be read from the Kubernetes API server: their last state stays in use (" + reason
+                : plural + " cannot be read from the Kubernetes API server: their last state stays in use (" + reason
                         + ")";
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.controller.ControllerHost.Result;
+import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Settings;
 import io.weir.kubernetes.translate.Translation;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ final class Reconciler {
     private final Wakeup wakeup = new Wakeup();
     private final AtomicBoolean stale = new AtomicBoolean(true);
     private final ObjectStore store = new ObjectStore(() -> translateAfter(Duration.ZERO));
+    private final Set<Kind> unreadable = ConcurrentHashMap.newKeySet();
     private final PodTracker pods;
     private final StatusWriter writer;
     private String applied = "";
@@ -49,7 +52,7 @@ final class Reconciler {
         this.host = host;
         translator = new Translator(settings);
         pods = new PodTracker(host);
-        writer = new StatusWriter(api, store, this::translateAfter);
+        writer = new StatusWriter(api, store, this::translateAfter, StatusWriter.REPEAT_EVENTS);
     }
 
     ObjectStore store() {
@@ -62,6 +65,13 @@ final class Reconciler {
 
     StatusWriter writer() {
         return writer;
+    }
+
+    /** Any thread. */
+    void setUnreadable(Kind kind, boolean value) {
+        if (value ? unreadable.add(kind) : unreadable.remove(kind)) {
+            translateAfter(Duration.ZERO);
+        }
     }
 
     /** Any thread. */
@@ -108,9 +118,16 @@ final class Reconciler {
 
     /** Returns whether it has learned something that changes the translation. */
     private boolean attempt() throws IOException, InterruptedException {
+        Set<Kind> unknown = Set.copyOf(unreadable);
+        String live = host.part();
+        // A part that was made with such objects stays, or a lost right would take all its routes away. Its pods are
+        // still followed.
+        boolean held =
+                live.contains("\"upstreams\"") && !unknown.stream().allMatch(kind -> Translator.lacks(live, kind));
         Map<ObjectKey, JsonNode> objects = store.snapshot();
         rejections.expire(objects);
-        Translation translation = translator.translate(objects, rejections.reasons(), Instant.now());
+        Translation translation =
+                translator.translate(objects, rejections.reasons(), held ? Set.of() : unknown, Instant.now());
         Set<ObjectKey> missing = store.need(translation.needed(), objects);
         for (ObjectKey key : missing) {
             fetch(key);
@@ -119,6 +136,9 @@ final class Reconciler {
             return true;
         }
         pods.follow(translation.servicePorts());
+        if (held) {
+            return false;
+        }
         Result result = host.apply(translation.part(), translation.secrets(), message(objects));
         if (result instanceof Result.Invalid invalid) {
             return rejections.blame(invalid.mistakes(), translation, objects)
@@ -146,7 +166,7 @@ final class Reconciler {
     /** By a list, so that the role needs no other verb. */
     private void fetch(ObjectKey key) throws IOException, InterruptedException {
         JsonNode list = api.get(
-                ApiClient.path(key.kind(), key.namespace()) + "?fieldSelector="
+                api.path(key.kind(), key.namespace()) + "?fieldSelector="
                         + ApiClient.encode("metadata.name=" + key.name()),
                 Reflector.OBJECTS);
         store.fetched(key, Optional.ofNullable((ObjectNode) list.path("items").get(0)));

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,14 +31,23 @@ final class Reflector {
 
     private boolean failing;
 
-    /** @param selector for fields; may be empty */
-    record Resource(String path, String selector, boolean onlyMetadata) {
+    /**
+     * @param name of its failures
+     * @param path changes when another version is tried
+     * @param selector for fields; may be empty
+     */
+    record Resource(String name, Supplier<String> path, String selector, boolean onlyMetadata) {
+        Resource(String path, String selector, boolean onlyMetadata) {
+            this(path, () -> path, selector, onlyMetadata);
+        }
+
         String accept(String suffix) {
             return onlyMetadata ? OBJECTS + ";as=PartialObjectMetadata" + suffix + ";g=meta.k8s.io;v=v1" : OBJECTS;
         }
 
         String target(String query) {
-            return path + "?" + query + (selector.isEmpty() ? "" : "&fieldSelector=" + ApiClient.encode(selector));
+            return path.get() + "?" + query
+                    + (selector.isEmpty() ? "" : "&fieldSelector=" + ApiClient.encode(selector));
         }
     }
 
@@ -57,6 +67,14 @@ final class Reflector {
          * @param lasting whether it has replied so for some seconds
          */
         void notFound(boolean lasting) throws InterruptedException;
+
+        /** After a 404. Returns whether the resource has another path, which is tried at once. */
+        default boolean triesOtherPath() {
+            return false;
+        }
+
+        /** The server does not allow a list. */
+        default void forbidden() throws InterruptedException {}
     }
 
     Reflector(ApiClient api, Resource resource, Sink sink, ReadFailures failures) {
@@ -74,8 +92,12 @@ final class Reflector {
                 }
                 watch();
             } catch (IOException | RuntimeException e) {
-                failed(e);
-                backoff.sleep();
+                if (e instanceof ApiClient.StatusException status && status.code == 404 && sink.triesOtherPath()) {
+                    version = "";
+                } else {
+                    failed(e);
+                    backoff.sleep();
+                }
             }
         }
     }
@@ -87,7 +109,7 @@ final class Reflector {
             version = "";
         }
         if (code == 404) {
-            failures.succeeded(resource.path()); // a kind that is not installed is not requested again
+            failures.succeeded(resource.name()); // a kind that is not installed is not requested again
 
             boolean lasting = backoff.isAtMaximum();
             sink.notFound(lasting);
@@ -95,13 +117,16 @@ final class Reflector {
                 backoff.reset();
             }
         } else if (code != 410 && !Thread.currentThread().isInterrupted()) {
-            failures.failed(resource.path(), cause);
+            failures.failed(resource.name(), cause);
             if (!failing) {
                 failing = true;
                 LOG.warn(
                         "{} cannot be read from the API server, and the last state stays in use: {}",
-                        resource.path(),
+                        resource.name(),
                         cause instanceof IOException ? cause.getMessage() : cause.toString());
+            }
+            if (code == 403) {
+                sink.forbidden();
             }
         }
     }
@@ -111,11 +136,10 @@ final class Reflector {
         JsonNode metadata;
         String next = "";
         do {
-            JsonNode page = api.get(
+            metadata = api.list(
                     resource.target("limit=" + PAGE_SIZE + "&continue=" + ApiClient.encode(next)),
-                    resource.accept("List"));
-            page.path("items").forEach(item -> objects.add(sink.trim((ObjectNode) item)));
-            metadata = page.path("metadata");
+                    resource.accept("List"),
+                    item -> objects.add(sink.trim(item)));
             next = metadata.path("continue").asText();
         } while (!next.isEmpty());
         sink.replaceAll(objects);
@@ -131,7 +155,7 @@ final class Reflector {
                         + ApiClient.encode(version)),
                 resource.accept(""),
                 Duration.ofSeconds(seconds + WATCH_GRACE_SECONDS),
-                () -> failures.succeeded(resource.path()), // the first event may take a minute
+                () -> failures.succeeded(resource.name()), // the first event may take a minute
                 this::onEvent);
         if (version.equals(before)) {
             backoff.sleep(); // a server that is shutting down ends each watch at once
@@ -157,7 +181,7 @@ final class Reflector {
     private void recovered() {
         if (failing) {
             failing = false;
-            LOG.info("{} is read from the API server again", resource.path());
+            LOG.info("{} is read from the API server again", resource.name());
         }
     }
 }

@@ -33,13 +33,18 @@ final class StatusWriter {
     private static final Duration AFTER_CONFLICT = Duration.ofMillis(100);
     private static final int MAX_MESSAGE = 1024;
 
+    /** The API server deletes an event after an hour. */
+    static final Duration REPEAT_EVENTS = Duration.ofMinutes(30);
+
     private final ApiClient api;
     private final ObjectStore store;
     private final Consumer<Duration> translateAfter;
+    private final Duration repeatEvents;
     private final Backoff backoff = new Backoff();
     private final Map<ObjectKey, Write> statuses = new LinkedHashMap<>();
     private final Set<Event> events = new LinkedHashSet<>();
     private final Set<Event> sent = new HashSet<>();
+    private long sentPeriod;
 
     /** A translation that began before such a write asks for it again. */
     private final Map<ObjectKey, Write> done = new ConcurrentHashMap<>();
@@ -50,7 +55,8 @@ final class StatusWriter {
     /** @param version of the object that was translated */
     private record Write(ObjectKey key, String version, JsonNode status) {}
 
-    StatusWriter(ApiClient api, ObjectStore store, Consumer<Duration> translateAfter) {
+    StatusWriter(ApiClient api, ObjectStore store, Consumer<Duration> translateAfter, Duration repeatEvents) {
+        this.repeatEvents = repeatEvents;
         this.api = api;
         this.store = store;
         this.translateAfter = translateAfter;
@@ -96,16 +102,28 @@ final class StatusWriter {
 
     private synchronized Object take() throws InterruptedException {
         while (statuses.isEmpty() && events.isEmpty()) {
-            wait();
+            if (sent.isEmpty()) {
+                wait();
+            } else if (sentPeriod == period()) {
+                wait(repeatEvents.toMillis() - System.currentTimeMillis() % repeatEvents.toMillis());
+            } else {
+                events.addAll(sent);
+                sent.clear();
+            }
         }
         Iterator<?> first =
                 statuses.isEmpty() ? events.iterator() : statuses.values().iterator();
         Object next = first.next();
         first.remove();
         if (next instanceof Event event) {
+            sentPeriod = sent.isEmpty() ? period() : sentPeriod;
             sent.add(event);
         }
         return next;
+    }
+
+    private long period() {
+        return System.currentTimeMillis() / repeatEvents.toMillis();
     }
 
     private void write(Write write) throws IOException, InterruptedException {
@@ -127,7 +145,7 @@ final class StatusWriter {
         store.expect(key, write.status);
         api.send(
                 "PATCH",
-                ApiClient.path(key.kind(), key.namespace()) + "/" + key.name() + "/status",
+                api.path(key.kind(), key.namespace()) + "/" + key.name() + "/status",
                 "application/json-patch+json",
                 patch);
         done.put(key, write);
@@ -154,8 +172,8 @@ final class StatusWriter {
                 .put("count", 1)
                 .put("firstTimestamp", now)
                 .put("lastTimestamp", now);
-        // The next controller finds this name taken, and does not repeat the event.
-        String cause = uid + object.get().at("/metadata/generation") + event.reason() + event.message();
+        // The next controller finds this name taken, and does not repeat the event in this period.
+        String cause = uid + object.get().at("/metadata/generation") + event.reason() + event.message() + period();
         body.putObject("metadata")
                 .put("name", "weir." + UUID.nameUUIDFromBytes(cause.getBytes(StandardCharsets.UTF_8)));
         body.putObject("source").put("component", "weir");

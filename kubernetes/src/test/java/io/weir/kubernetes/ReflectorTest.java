@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,6 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a real API server does only under load or after minutes, played by a script. */
 class ReflectorTest implements Reflector.Sink {
+    /** The server sends the rest of a response only after the client has passed on an item. */
+    private static final String UNTIL_TRIMMED = "@WAIT@";
+
+    private final CountDownLatch trimmed = new CountDownLatch(1);
     private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> script = new LinkedBlockingQueue<>();
@@ -80,6 +85,15 @@ class ReflectorTest implements Reflector.Sink {
     }
 
     @Test
+    void itemsAreReducedBeforeTheirPageIsComplete() throws Exception {
+        play("200 {\"items\": [{\"name\": \"one\"}, " + UNTIL_TRIMMED
+                + "{\"name\": \"two\"}], \"metadata\": {\"resourceVersion\": \"5\"}}");
+
+        assertThat(take(seen, 1)).containsExactly("all [one, two]");
+        assertThat(take(requests, 2)).endsWith("resourceVersion=5");
+    }
+
+    @Test
     void anExpiredWatchOrPageLeadsToANewList() throws Exception {
         play(
                 page("5", "", "one"),
@@ -115,7 +129,7 @@ class ReflectorTest implements Reflector.Sink {
         play(page("5", "", "one"), "403 {\"message\": \"forbidden\"}", "200 ");
         assertThat(take(problems, 2))
                 .containsExactly(
-                        "things cannot be read from the Kubernetes API server: their last state stays in use (403 forbidden)",
+                        "the controller lacks the right to list and watch things in all namespaces: their changes are not applied, and once the controller has restarted, only those of pods are (403 forbidden)",
                         "none");
     }
 
@@ -175,7 +189,14 @@ class ReflectorTest implements Reflector.Sink {
             requests.add(exchange.getRequestURI().getQuery().replaceFirst(".*&", ""));
             String response = script.take();
             exchange.sendResponseHeaders(Integer.parseInt(response.substring(0, 3)), 0);
-            exchange.getResponseBody().write(response.substring(4).getBytes(StandardCharsets.UTF_8));
+            String[] pieces = response.substring(4).split(UNTIL_TRIMMED, -1);
+            for (int i = 0; i < pieces.length; i++) {
+                if (i > 0) {
+                    trimmed.await();
+                }
+                exchange.getResponseBody().write(pieces[i].getBytes(StandardCharsets.UTF_8));
+                exchange.getResponseBody().flush();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -205,6 +226,7 @@ class ReflectorTest implements Reflector.Sink {
 
     @Override
     public JsonNode trim(ObjectNode object) {
+        trimmed.countDown();
         return object.path("name");
     }
 

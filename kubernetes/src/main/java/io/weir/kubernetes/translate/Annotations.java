@@ -18,6 +18,8 @@ final class Annotations {
     /** Supported, and they restrict access. */
     private static final Set<String> GUARDS = Set.of(
             "allowlist-source-range",
+            "auth-tls-match-cn",
+            "auth-tls-secret",
             "auth-type",
             "auth-url",
             "denylist-source-range",
@@ -35,6 +37,9 @@ final class Annotations {
             "auth-secret-type",
             "auth-signin",
             "auth-signin-redirect-param",
+            "auth-tls-pass-certificate-to-upstream",
+            "auth-tls-verify-client",
+            "auth-tls-verify-depth",
             "backend-protocol",
             "canary",
             "canary-by-cookie",
@@ -86,9 +91,10 @@ final class Annotations {
 
     /** Values of other annotations that describe what Weir does anyway. */
     private static final Set<String> AS_IN_WEIR = Set.of(
+            "affinity-canary-behavior=sticky",
             "affinity-mode=persistent",
+            "auth-always-set-cookie=true",
             "auth-method=GET",
-            "auth-tls-verify-client=off",
             "enable-global-auth=false",
             "enable-modsecurity=false",
             "enable-owasp-core-rules=false",
@@ -99,17 +105,23 @@ final class Annotations {
 
     /** What may restrict access. A snippet can do anything, and an unknown name may be a misspelt restriction. */
     private static final Pattern RESTRICTS = Pattern.compile(
-            "auth-(?!cache-|keepalive|always-set-cookie).*|.*(snippet|source-range|modsecurity|owasp).*|global-rate-limit|limit-(?!rate|whitelist|allowlist).*");
+            "auth-(?!cache-|keepalive|always-set-cookie|tls-error-page).*|.*(snippet|source-range|modsecurity|owasp).*|global-rate-limit|limit-(?!rate|whitelist|allowlist).*");
 
     /** These restrict all paths of the host. */
-    private static final Pattern OF_THE_HOST = Pattern.compile("server-snippet|auth-tls-.*");
+    private static final Pattern OF_THE_HOST = Pattern.compile("server-snippet|auth-tls-(?!error-page).*");
 
     private final ObjectKey ingress;
     private final Map<String, String> values = new TreeMap<>();
+    private final boolean verifiesAuthServer;
     private final Set<Event> events = new LinkedHashSet<>();
 
     Annotations(Resource ingress) {
         this.ingress = ingress.key();
+        verifiesAuthServer = !ingress.metadata()
+                .path("annotations")
+                .path("weir.io/auth-url-verify")
+                .asText()
+                .equals("false");
         ingress.metadata().path("annotations").forEachEntry((name, value) -> {
             if (name.startsWith(PREFIX) && !value.asText("").isBlank()) {
                 values.put(name.substring(PREFIX.length()), value.asText().strip());
@@ -224,6 +236,16 @@ final class Annotations {
     }
 
     boolean restrictsAccess() {
-        return closesPaths() || GUARDS.stream().anyMatch(values::containsKey);
+        return closesPaths() || GUARDS.stream().anyMatch(name -> values.containsKey(name) && !allowsAll(name));
+    }
+
+    /** As the Ingresses of cert-manager's solvers do. */
+    private boolean allowsAll(String name) {
+        return name.matches("(allow|white)list-source-range")
+                && list(name, "").containsAll(List.of("0.0.0.0/0", "::/0"));
+    }
+
+    boolean verifiesAuthServer() {
+        return verifiesAuthServer;
     }
 }

@@ -24,6 +24,11 @@ import java.util.stream.Stream;
 record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refused, Optional<Problem> unresolved) {
     /** The {@code tls} of the upstream for a port, if a policy requires it. */
     static Optional<ObjectNode> settings(Inputs inputs, Backends.Port port, Gateways.Parent parent, Fragment target) {
+        if (inputs.isUnreadable(Kind.BACKEND_TLS_POLICY)) {
+            throw Problem.failure(
+                    "InvalidBackendTLSPolicy",
+                    "BackendTLSPolicies cannot be read, and one may require TLS; see weir status");
+        }
         return policyFor(inputs, port).map(policy -> {
             BackendTls tls = of(inputs, policy);
             if (tls.refused.isPresent()) {

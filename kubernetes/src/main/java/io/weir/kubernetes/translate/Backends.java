@@ -38,11 +38,27 @@ final class Backends {
         ObjectKey key = route.resolve(Kind.SERVICE, reference);
         Permissions.require(inputs, route, key);
         Resource service = service(inputs, key);
-        if (externalName(service).isPresent()) {
-            // It could name a Service of another namespace without a ReferenceGrant (CVE-2021-25740).
-            throw Problem.failure(INVALID_KIND, key + " has the type ExternalName, which Gateway API advises against");
+        if (externalName(service).isEmpty()) {
+            return port(service, "port", reference.path("port").asText());
         }
-        return port(service, "port", reference.path("port").asText());
+        if (!inputs.settings().externalNames()) {
+            // It could name a Service of another namespace without a ReferenceGrant (CVE-2021-25740).
+            throw Problem.failure(
+                    INVALID_KIND,
+                    key
+                            + " has the type ExternalName, which Gateway API advises against; an admin can set weir.kubernetes.external-names");
+        }
+        return externalPort(service, reference.path("port"));
+    }
+
+    /** A Service of the type ExternalName need not list its ports. */
+    static Port externalPort(Resource service, JsonNode number) {
+        return new Port(
+                service,
+                items(service.spec().path("ports")).stream()
+                        .filter(port -> port.path("port").equals(number))
+                        .findFirst()
+                        .orElseGet(() -> mapping("port", number)));
     }
 
     static Resource service(Inputs inputs, ObjectKey key) {
@@ -82,6 +98,13 @@ final class Backends {
      */
     static String upstream(Port port, ObjectNode settings, Fragment target) {
         ObjectKey service = port.service.key();
+        externalName(port.service).ifPresent(host -> {
+            if (Hosts.isLocal(host)) {
+                throw Problem.unsupported(
+                        "the externalName of " + service + " is the node itself or a link-local address");
+            }
+            Json.with(settings, "endpoints", List.of(new Addresses.Socket(host, port.number())));
+        });
         String name = settings.equals(http())
                 ? service.itemName(port.number())
                 : service.itemName(port.number(), Json.digest(settings.toString()));

@@ -57,6 +57,14 @@ final class Fragment {
         servicePorts.addAll(other.servicePorts);
     }
 
+    /** For a {@link #check}: the parser accepts rules about client certificates only if a listener requests them. */
+    void requestClientCertificates(ObjectKey origin) {
+        add(Item.CERTIFICATES, "trial", origin, mapping("uploaded", true));
+        ObjectNode tls = mapping(
+                "certificates", List.of("trial"), "client", mapping("trust", "secret:trial", "mode", "required"));
+        add(Item.LISTENERS, "trial", origin, mapping("address", "127.0.0.1:0", "tls", tls));
+    }
+
     /** @throws Problem.Failure if the parser finds a mistake, or a node has rejected one of the items */
     void check(Inputs inputs) {
         Map<Item, String> rejected = inputs.rejected();

@@ -57,9 +57,7 @@ final class HttpAction {
 
     /** The fields of a route. */
     ObjectNode read(JsonNode rule, int index) {
-        if (rule.hasNonNull("sessionPersistence")) {
-            throw Problem.unsupported("sessionPersistence is not supported");
-        }
+        Optional<ObjectNode> sticky = sticky(rule.path("sessionPersistence"), index);
         ObjectNode fields = mapping();
         List<WeirPolicy> policies = new ArrayList<>(
                 WeirPolicy.attachedTo(inputs, key, rule.path("name").asText("")));
@@ -92,7 +90,7 @@ final class HttpAction {
         if (fields.has("redirect")) {
             fields.retain("redirect", "response-headers");
         } else {
-            List<ObjectNode> targets = targets(rule);
+            List<ObjectNode> targets = targets(rule, sticky);
             if (targets.stream().allMatch(target -> target.has("respond"))) {
                 return closed();
             }
@@ -114,6 +112,30 @@ final class HttpAction {
             unresolved.add(e.problem());
             return closed();
         }
+    }
+
+    /** GEP-1619. Each rule has sessions of its own, unless it names them. */
+    private Optional<ObjectNode> sticky(JsonNode persistence, int rule) {
+        if (!persistence.isObject()) {
+            return Optional.empty();
+        }
+        boolean permanent =
+                persistence.path("cookieConfig").path("lifetimeType").asText().equals("Permanent");
+        if (!persistence.path("type").asText("Cookie").equals("Cookie")
+                || persistence.hasNonNull("idleTimeout")
+                || persistence.hasNonNull("absoluteTimeout") && !permanent) {
+            throw Problem.unsupported(
+                    "sessionPersistence is supported with the type Cookie, without idleTimeout, and with absoluteTimeout only for the lifetimeType Permanent");
+        }
+        return Optional.of(mapping(
+                "cookie",
+                mapping(
+                        "name",
+                                Json.text(persistence.path("sessionName"))
+                                        .orElse("weir-" + Json.digest(key.itemName(rule))),
+                        "max-age",
+                                duration(persistence.path("absoluteTimeout"))
+                                        .map(time -> Math.max(1, time.toSeconds()) + "s"))));
     }
 
     /** A policy for a filter of the rule. */
@@ -148,12 +170,12 @@ final class HttpAction {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private List<ObjectNode> targets(JsonNode rule) {
+    private List<ObjectNode> targets(JsonNode rule, Optional<ObjectNode> sticky) {
         Map<ObjectNode, Integer> weights = new LinkedHashMap<>();
         for (JsonNode backend : rule.path("backendRefs")) {
             ObjectNode target = mapping();
             backend.path("filters").forEach(filter -> HttpFilters.apply(filter, match, attachment.listener(), target));
-            Optional<String> upstream = upstream(backend);
+            Optional<String> upstream = upstream(backend, sticky);
             if (target.has("redirect")) {
                 target.retain("redirect");
             } else if (upstream.isPresent()) {
@@ -180,7 +202,7 @@ final class HttpAction {
                                 3,
                                 RoundingMode.HALF_UP)
                 : BigDecimal.valueOf(mirror.path("percent").asLong(100));
-        upstream(mirror.path("backendRef"))
+        upstream(mirror.path("backendRef"), Optional.empty())
                 .ifPresent(name -> mirrors.putIfAbsent(
                         name,
                         mapping(
@@ -191,10 +213,10 @@ final class HttpAction {
     }
 
     /** Empty if the backend cannot be used. */
-    private Optional<String> upstream(JsonNode reference) {
+    private Optional<String> upstream(JsonNode reference, Optional<ObjectNode> sticky) {
         try {
             Backends.Port port = draft.backend(reference);
-            ObjectNode settings = Backends.http();
+            ObjectNode settings = Json.with(Backends.http(), "sticky", sticky);
             if (key.kind() == Kind.GRPC_ROUTE
                     || Set.of("kubernetes.io/h2c", "grpc")
                             .contains(port.spec().path("appProtocol").asText())) {

@@ -5,6 +5,7 @@ import static io.weir.kubernetes.translate.Json.mapping;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,6 +52,12 @@ final class HttpRules {
     private void attach(Route.Attachment attachment, int index, int matchIndex, Route.Findings findings) {
         JsonNode rule = draft.rules().get(index);
         HttpMatch match = HttpMatch.read(key.kind(), rule.path("matches").path(matchIndex));
+        Scope scope = Scopes.of(draft.inputs, key.namespace());
+        JsonNode path = match.conditions().path("path");
+        String regex = path.path("regex").asText().replaceFirst("^\\^", "");
+        if (!(path.isTextual() ? scope.hasPath(path.asText()) : Scopes.hasRegex(scope, regex))) {
+            throw Problem.failure(Scopes.REASON, Scopes.pathMessage(scope, path.isTextual() ? path.asText() : regex));
+        }
         List<String> hosts = attachment.hosts().contains(Hosts.ANY) ? List.of() : attachment.hosts();
         ObjectNode head = mapping("match", mapping("hosts", hosts).setAll(match.conditions()), "rank", match.rank());
         HttpAction action = new HttpAction(draft, attachment, match, findings.unresolved);
@@ -79,7 +86,7 @@ final class HttpRules {
                     ? name + "_closed"
                     : name;
             trial.add(Item.ROUTES, name, key, variant.fields);
-            listener.tls().clientTrust().ifPresent(trust -> addClientValidation(listener, trust, trial));
+            listener.tls().clientTrust().ifPresent(trust -> trial.requestClientCertificates(listener.owner()));
             trial.check(draft.inputs);
             names.put(variant, name);
         }
@@ -87,14 +94,6 @@ final class HttpRules {
             draft.fragment.addAll(needs);
             sites.computeIfAbsent(variant, any -> new ArrayList<>()).add(listener.site());
         }
-    }
-
-    /** The parser accepts rules about client certificates only if a listener requests them. */
-    private static void addClientValidation(Listener listener, Secrets.Named trust, Fragment trial) {
-        trial.add(Item.CERTIFICATES, "trial", listener.owner(), mapping("uploaded", true));
-        ObjectNode tls =
-                mapping("certificates", List.of("trial"), "client", mapping("trust", trust.name(), "mode", "required"));
-        trial.add(Item.LISTENERS, "trial", listener.owner(), mapping("address", "127.0.0.1:0", "tls", tls));
     }
 
     /** In the order of the rules, which decides ties. */

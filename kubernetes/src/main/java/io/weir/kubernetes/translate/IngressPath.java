@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -61,11 +60,6 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
                         ingress.spec().path("defaultBackend")));
             }
         }
-        List<IngressPath> own = List.copyOf(paths);
-        for (String alias : annotations.list("server-alias", "")) {
-            own.forEach(one -> paths.add(new IngressPath(
-                    key, paths.size(), alias.toLowerCase(Locale.ROOT), one.type, one.path, one.backend)));
-        }
         for (String host : hosts) {
             if (annotations.flag("from-to-www-redirect", false) && !host.isEmpty() && !host.startsWith("*")) {
                 String other = host.startsWith("www.") ? host.substring(4) : "www." + host;
@@ -73,6 +67,10 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
             }
         }
         return paths;
+    }
+
+    IngressPath at(String alias) {
+        return new IngressPath(ingress, index, alias, type, path, backend);
     }
 
     /** Equal for a path and its canary. */

@@ -4,6 +4,7 @@ import static io.weir.kubernetes.translate.Json.mapping;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.model.PasswordHash;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +25,16 @@ final class IngressPolicies {
     private final Inputs inputs;
     private final IngressPath path;
     private final Annotations annotations;
+    private final Optional<IngressTls.Clients> clients;
     private final Fragment fragment;
 
-    IngressPolicies(Inputs inputs, IngressPath path, Annotations annotations, Fragment fragment) {
+    IngressPolicies(
+            Inputs inputs,
+            IngressPath path,
+            Annotations annotations,
+            Optional<IngressTls.Clients> clients,
+            Fragment fragment) {
+        this.clients = clients;
         this.inputs = inputs;
         this.path = path;
         this.annotations = annotations;
@@ -46,12 +54,23 @@ final class IngressPolicies {
         List<String> names = new ArrayList<>();
         boolean redirects =
                 annotations.flag("force-ssl-redirect", false) || (tls && annotations.flag("ssl-redirect", true));
-        if (redirects && !path.path().startsWith(ACME) && unset.test("https-redirect")) {
+        // The authority has no login and no client certificate.
+        boolean isChallenge = path.path().startsWith(ACME);
+        if (redirects && !isChallenge && unset.test("https-redirect")) {
             names.add(add("kubernetes_https-redirect", "https-redirect", mapping()));
         }
         if (tls && unset.test("hsts")) {
             names.add(add("kubernetes_hsts", "hsts", mapping("include-subdomains", true)));
         }
+        String certificate =
+                clients.map(rules -> rules.passesPem() ? "pem" : "names").orElse("none");
+        names.add(add(
+                "kubernetes_nginx-headers_" + certificate,
+                "nginx-headers",
+                mapping("client-certificate", certificate)));
+        clients.filter(any -> !isChallenge)
+                .flatMap(IngressPolicies::certificateRule)
+                .ifPresent(rule -> names.add(own(IngressPath.label(path.host()) + "_certificate", "authorize", rule)));
         long body = annotations
                 .value("proxy-body-size", IngressPolicies::bytes, "a size such as 8m")
                 .orElse(1L << 20);
@@ -68,9 +87,10 @@ final class IngressPolicies {
                 "deny",
                 ranges("denylist-source-range"));
         Json.unlessEmpty(ranges).ifPresent(fields -> names.add(own("address", "address", ranges)));
-        authentication()
-                .ifPresent(fields ->
-                        names.add(own(IngressPath.label(path.host()) + "_authenticate", "authenticate", fields)));
+        authentication().filter(any -> !isChallenge).ifPresent(fields -> {
+            Scopes.confine(inputs, path.ingress().namespace(), fields);
+            names.add(own(IngressPath.label(path.host()) + "_authenticate", "authenticate", fields));
+        });
         long multiplier = annotations
                 .number("limit-burst-multiplier")
                 .filter(number -> number > 0)
@@ -92,6 +112,15 @@ final class IngressPolicies {
                 .filter(one -> forwards || !one.needsUpstream())
                 .forEach(one -> names.add(one.addTo(fragment)));
         return names;
+    }
+
+    /** The handshake does not stop requests over plain HTTP, or on connections from before the rule. */
+    private static Optional<ObjectNode> certificateRule(IngressTls.Clients clients) {
+        return clients.subject()
+                .map(regex -> mapping(
+                        "cel", "certificate.issuer != '' && certificate.subject.matches(" + Json.node(regex) + ")"))
+                .or(() -> Optional.of(mapping("certificate", mapping("issuer", "*")))
+                        .filter(any -> clients.required()));
     }
 
     private String add(String name, String kind, ObjectNode fields) {
@@ -185,11 +214,17 @@ final class IngressPolicies {
                 : Secrets.value(inputs, secret, "auth");
         if (!users.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .allMatch(line -> PasswordHash.parse(
+                .allMatch(line -> PasswordHash.ofFile(
                                 line.substring(line.indexOf(':') + 1).strip())
                         .isPresent())) {
             throw Problem.unsupported(
                     secret + " has a password with a weak or unknown hash; expected bcrypt, from htpasswd -B");
+        }
+        if (users.contains(":$apr1$")) {
+            annotations.warn(
+                    "WeakPasswordHash",
+                    secret
+                            + " has apr1 hashes, from which passwords are quickly guessed; replace them with those of htpasswd -B");
         }
         return mapping(
                 "realm",
@@ -199,9 +234,18 @@ final class IngressPolicies {
     }
 
     private ObjectNode external(String url) {
+        String target = Hosts.remoteUrl(withHost("auth-url", url));
+        // ingress-nginx verifies no server. Such names cannot have a public certificate.
+        boolean isInternal = URI.create(target).getHost().matches("(?i)[^.]+|[\\d.]+|.*\\.(svc|local|internal)\\.?");
         return mapping(
                 "url",
-                Hosts.remoteUrl(withHost("auth-url", url)),
+                target,
+                "verify",
+                !isInternal && annotations.verifiesAuthServer(),
+                "copy-request-headers",
+                List.of("*"),
+                "client-response-headers",
+                List.of("Set-Cookie"),
                 "timeout",
                 "4s",
                 "original-url",
@@ -218,8 +262,9 @@ final class IngressPolicies {
         String text = url.replace("{", "%7B")
                 .replace("}", "%7D")
                 .replaceAll(
-                        "=((\\$scheme|https?)(://|%3A%2F%2F)\\$(best_http_|http_)?host)?\\$(escaped_)?request_uri",
-                        "={url}");
+                        "=(\\$scheme|https?)(://|%3A%2F%2F)\\$(best_http_|http_)?host\\$(escaped_)?request_uri",
+                        "={url}")
+                .replaceAll("=\\$(escaped_)?request_uri", "={uri}");
         boolean present = text.contains("?" + parameter + "=") || text.contains("&" + parameter + "=");
         return withHost("auth-signin", present ? text : text + (text.contains("?") ? "&" : "?") + parameter + "={url}");
     }

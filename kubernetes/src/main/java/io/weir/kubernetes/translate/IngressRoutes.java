@@ -4,6 +4,7 @@ import static io.weir.kubernetes.translate.Json.mapping;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
  * @param addsSlash whether the path without its trailing slash is redirected to it
  * @param first whether it is the first path of its Ingress at this host
  * @param ofOwner whether its namespace owns the host
+ * @param clients the rules of the host for client certificates
  */
 record IngressRoutes(
         IngressPath path,
@@ -29,7 +31,8 @@ record IngressRoutes(
         boolean regex,
         boolean addsSlash,
         boolean first,
-        boolean ofOwner) {
+        boolean ofOwner,
+        Optional<IngressTls.Clients> clients) {
     /** The ranks of one path: its own, and one for each of the four conditions of a canary. */
     private static final int RANKS = 5;
 
@@ -46,12 +49,21 @@ record IngressRoutes(
     /** Identifies a translation. */
     private record Key(IngressRoutes routes, boolean hostClosed) {}
 
+    IngressRoutes withoutClients() {
+        return new IngressRoutes(path, canary, sites, tls, regex, addsSlash, first, ofOwner, Optional.empty());
+    }
+
     /** @param hostClosed whether an unsupported annotation restricts the whole host */
     Result translate(Inputs inputs, boolean hostClosed) {
         return inputs.derived(new Key(this, hostClosed), () -> {
             Annotations annotations =
                     new Annotations(inputs.find(path.ingress()).orElseThrow());
             Fragment fragment = new Fragment();
+            Scope scope = Scopes.of(inputs, path.ingress().namespace());
+            if (!isWithin(scope)) {
+                annotations.warn(Scopes.REASON, Scopes.pathMessage(scope, path.path()));
+                return new Result(fragment, annotations.events(), isRestricted(inputs, annotations));
+            }
             Map<String, ObjectNode> routes;
             try {
                 routes = routes(new Work(inputs, annotations, fragment), hostClosed);
@@ -74,8 +86,16 @@ record IngressRoutes(
         });
     }
 
+    /** A regular expression, and {@code ImplementationSpecific}, can also match within a segment. */
+    private boolean isWithin(Scope scope) {
+        return regex
+                ? Scopes.hasRegex(scope, path.path())
+                : scope.hasPath(path.type() == IngressPath.Type.START ? path.path() + "x" : path.path());
+    }
+
     private void check(Inputs inputs, Fragment needs, Map<String, ObjectNode> routes) {
         Fragment trial = new Fragment();
+        clients.ifPresent(any -> trial.requestClientCertificates(path.ingress()));
         trial.addAll(needs);
         routes.forEach((suffix, route) -> trial.add(Item.ROUTES, path.itemName(suffix), path.ingress(), route));
         trial.check(inputs);
@@ -121,17 +141,18 @@ record IngressRoutes(
                             : "a rule of this namespace for the host")
                     + " may restrict access and is not supported");
         }
-        IngressPolicies policies = new IngressPolicies(work.inputs, path, annotations, work.fragment);
+        IngressPolicies policies = new IngressPolicies(work.inputs, path, annotations, clients, work.fragment);
         Optional<ObjectNode> redirect = redirect(annotations);
         ObjectNode guards = mapping("policies", policies.names(tls, false, Optional.empty()));
         if (redirect.isPresent()) {
             routes.put("", route(pattern(), rank(), guards.deepCopy().set("redirect", redirect.get())));
         } else {
-            Optional<String> prefix = annotations.text("x-forwarded-prefix");
+
             Optional<ObjectNode> rewrite = annotations
                     .text("rewrite-target")
                     .filter(target -> !target.equals(path.path()))
                     .map(this::rewrite);
+            Optional<String> prefix = annotations.text("x-forwarded-prefix").filter(any -> rewrite.isPresent());
             ObjectNode forward = mapping(
                     "policies", policies.names(tls, true, rewrite),
                     "host", annotations.text("upstream-vhost").map(host -> plain("upstream-vhost", host)),

@@ -67,7 +67,7 @@ final class IngressUpstream {
                         "balance",
                         balance(balancing),
                         "sticky",
-                        sticky(path, balancing)),
+                        sticky(path, balancing.text("affinity").isPresent() ? balancing : annotations)),
                 fragment);
     }
 
@@ -87,16 +87,12 @@ final class IngressUpstream {
         Optional<String> portName = Json.text(backend.path("port").path("name"));
         JsonNode number = backend.path("port").path("number");
         Optional<String> external = Backends.externalName(service);
-        if (external.filter(Hosts::isLocal).isPresent()) {
-            throw Problem.unsupported(
-                    "the externalName of " + service.key() + " is the node itself or a link-local address");
-        }
         Backends.Port port = portName.map(name -> Backends.port(service, "name", name))
                 .orElseGet(() -> external.isPresent()
-                        ? new Backends.Port(service, mapping("port", number))
+                        ? Backends.externalPort(service, number)
                         : Backends.port(service, "port", number.asText()));
-        external.or(() -> Json.text(service.spec().path("clusterIP"))
-                        .filter(ip -> !ip.equals("None") && annotations.flag("service-upstream", false)))
+        Json.text(service.spec().path("clusterIP"))
+                .filter(ip -> !ip.equals("None") && annotations.flag("service-upstream", false))
                 .ifPresent(
                         host -> Json.with(settings, "endpoints", List.of(new Addresses.Socket(host, port.number()))));
         return Backends.upstream(port, settings, target);

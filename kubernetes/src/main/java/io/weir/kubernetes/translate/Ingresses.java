@@ -2,27 +2,21 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.IngressPorts.HTTPS_PORT;
 import static io.weir.kubernetes.translate.IngressPorts.HTTP_PORT;
-import static io.weir.kubernetes.translate.Json.items;
-import static io.weir.kubernetes.translate.Json.mapping;
-import static io.weir.kubernetes.translate.Json.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Serves the Ingresses of Weir's class on ports 80 and 443. Each host is a site of its own, as it is a server of its
@@ -30,91 +24,33 @@ import java.util.stream.Stream;
  * not change the owner's.
  */
 final class Ingresses {
-    private static final String CONTROLLER = "weir.io/ingress-controller";
-
-    /**
-     * @param byHost the hosts and their paths, those of the oldest Ingress first
-     * @param statuses those that must change
-     */
-    private record Index(
-            Map<String, List<IngressPath>> byHost, List<Event> events, Map<ObjectKey, JsonNode> statuses) {}
-
-    /** What one Ingress adds to the index. */
-    private record Entry(List<IngressPath> paths, List<Event> events, Optional<JsonNode> status) {}
-
     /** Identifies a host's translation, by the sockets that are free for it. */
     private record Host(String name, Optional<Addresses.Socket> http, Optional<Addresses.Socket> https) {}
 
     private record Served(List<Listener> listeners, List<Sockets.Relay> relays, Fragment fragment, Set<Event> events) {}
 
     private final Inputs inputs;
-    private final Index index;
+    private final IngressIndex index;
 
     Ingresses(Inputs inputs) {
         this.inputs = inputs;
-        index = index(inputs);
+        index = IngressIndex.of(inputs);
     }
 
     Map<ObjectKey, JsonNode> statuses() {
-        return index.statuses;
+        return index.statuses();
     }
 
     /** The oldest Ingress with the host. */
     static Optional<Seniority> ownerOf(Inputs inputs, String host) {
-        return inputs.read(() -> index(inputs).byHost.getOrDefault(host, List.of()).stream()
+        return inputs.read(() -> IngressIndex.of(inputs).byHost().getOrDefault(host, List.of()).stream()
                 .findFirst()
                 .map(path -> Seniority.of(inputs, path.ingress())));
     }
 
     static Optional<Seniority> oldest(Inputs inputs) {
-        return inputs.read(
-                () -> index(inputs).byHost.keySet().stream().findFirst().flatMap(host -> ownerOf(inputs, host)));
-    }
-
-    private static Index index(Inputs inputs) {
-        return inputs.derived(Kind.INGRESS, () -> {
-            Index index = new Index(new LinkedHashMap<>(), new ArrayList<>(), new HashMap<>());
-            List<Resource> classes = inputs.all(Kind.INGRESS_CLASS);
-            for (Resource ingress : inputs.all(Kind.INGRESS)) {
-                if (isOurs(ingress, classes, inputs.settings())) {
-                    ObjectKey key = ingress.key();
-                    Entry entry = inputs.derived(
-                            key, () -> entry(inputs, inputs.find(key).orElseThrow()));
-                    entry.paths.forEach(path -> index.byHost
-                            .computeIfAbsent(path.host(), any -> new ArrayList<>())
-                            .add(path));
-                    index.events.addAll(entry.events);
-                    entry.status.ifPresent(status -> index.statuses.put(key, status));
-                }
-            }
-            return index;
-        });
-    }
-
-    private static Entry entry(Inputs inputs, Resource ingress) {
-        List<ObjectNode> addresses = new Addresses(inputs)
-                .ofIngresses().published().stream()
-                        .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
-                        .toList();
-        return new Entry(
-                IngressPath.all(ingress),
-                new Annotations(ingress).unsupportedEvents(),
-                new Statuses(ingress, inputs.now())
-                        .with(mapping("loadBalancer", mapping("ingress", Json.node(addresses)))));
-    }
-
-    private static boolean isOurs(Resource ingress, List<Resource> classes, Settings settings) {
-        Optional<String> name = Json.text(ingress.spec().path("ingressClassName"))
-                .or(() -> Json.text(ingress.metadata().path("annotations").path("kubernetes.io/ingress.class")));
-        // Several releases of Weir in one cluster have the same controller name, so only the class's name counts.
-        return name.map(settings.ingressClass()::equals).orElseGet(() -> classes.stream()
-                .anyMatch(one -> one.key().name().equals(settings.ingressClass())
-                        && one.spec().path("controller").asText().equals(CONTROLLER)
-                        && one.metadata()
-                                .path("annotations")
-                                .path("ingressclass.kubernetes.io/is-default-class")
-                                .asText()
-                                .equals("true")));
+        return inputs.read(() ->
+                IngressIndex.of(inputs).byHost().keySet().stream().findFirst().flatMap(host -> ownerOf(inputs, host)));
     }
 
     /** @param listeners has those of the Gateways */
@@ -124,18 +60,37 @@ final class Ingresses {
             List<Sockets.Relay> relays,
             Set<Event> events,
             List<Route> routes) {
-        events.addAll(index.events);
-        if (index.byHost.isEmpty()) {
+        events.addAll(index.events());
+        if (index.byHost().isEmpty()) {
             return;
         }
         IngressPorts ports = new IngressPorts(inputs, listeners, routes);
-        for (String name : index.byHost.keySet()) {
+        List<String> secured = new ArrayList<>();
+        List<Host> plain = new ArrayList<>();
+        for (String name : index.byHost().keySet()) {
             Host host = new Host(name, ports.socketFor(name, HTTP_PORT), ports.socketFor(name, HTTPS_PORT));
             Served served = inputs.derived(host, () -> serve(inputs, host));
             part.addAll(served.fragment);
             listeners.addAll(served.listeners);
             relays.addAll(served.relays);
             events.addAll(served.events);
+            if (served.listeners.stream().anyMatch(one -> one.protocol() == Listener.Protocol.HTTPS)) {
+                secured.add(name);
+            } else if (served.listeners.size() == 1
+                    && served.listeners.get(0).protocol().isHttp()) {
+                plain.add(host);
+            }
+        }
+        secured.removeIf(name -> !name.equals(Hosts.ANY) && !name.startsWith("*."));
+        for (Host host : plain) {
+            // A site without routes, or the wildcard would get the host's HTTPS requests, without its restrictions.
+            if (host.https.isPresent()
+                    && secured.stream()
+                            .anyMatch(name -> !host.name.isEmpty() && host.name.endsWith(name.replace("*", "")))) {
+                IngressPath path =
+                        Objects.requireNonNull(index.byHost().get(host.name)).get(0);
+                listeners.add(listener(path, Listener.Protocol.HTTPS, host.https.get(), Listener.Tls.NONE));
+            }
         }
     }
 
@@ -146,7 +101,8 @@ final class Ingresses {
                 path.ingress(), key -> new Annotations(inputs.find(key).orElseThrow()));
         List<IngressPath> paths = new ArrayList<>();
         Map<List<Object>, IngressPath> canaries = new LinkedHashMap<>();
-        for (IngressPath path : inputs.read(() -> index(inputs).byHost.getOrDefault(host.name, List.of()))) {
+        for (IngressPath path :
+                inputs.read(() -> IngressIndex.of(inputs).byHost().getOrDefault(host.name, List.of()))) {
             if (!Hosts.isValid(host.name) || !host.name.matches("[a-z0-9*.-]*")) {
                 of.apply(path).warn("InvalidHost", "\"" + host.name + "\" is not a host name");
             } else if (!of.apply(path).flag("canary", false)) {
@@ -159,8 +115,8 @@ final class Ingresses {
             paths.removeIf(path -> path.type() == IngressPath.Type.WWW);
         }
         if (!paths.isEmpty()) {
-            Set<String> tls = listen(inputs, host, paths, of, served);
-            addRoutes(inputs, tls, paths, canaries, of, served);
+            IngressTls tls = new IngressTls(inputs, host.name, paths, of);
+            addRoutes(inputs, listen(inputs, host, paths, of, tls, served), tls, paths, canaries, of, served);
         }
         canaries.values().forEach(path -> of.apply(path)
                 .warn("CanaryIgnored", "no other Ingress of this namespace has " + host.name + path.path()));
@@ -170,7 +126,12 @@ final class Ingresses {
 
     /** Returns the namespaces that ask for TLS, even if their certificate is missing. */
     private static Set<String> listen(
-            Inputs inputs, Host host, List<IngressPath> paths, Function<IngressPath, Annotations> of, Served served) {
+            Inputs inputs,
+            Host host,
+            List<IngressPath> paths,
+            Function<IngressPath, Annotations> of,
+            IngressTls terms,
+            Served served) {
         IngressPath oldest = paths.get(0);
         host.http.ifPresent(
                 socket -> served.listeners.add(listener(oldest, Listener.Protocol.HTTP, socket, Listener.Tls.NONE)));
@@ -182,7 +143,7 @@ final class Ingresses {
                         && !host.name.isEmpty())
                 .findFirst();
         String owner = oldest.ingress().namespace();
-        Set<String> tls = namespaces(paths, path -> tlsEntry(inputs, path).isPresent());
+        Set<String> tls = namespaces(paths, path -> terms.isWanted(path));
         passthrough.ifPresent(any -> tls.add(owner));
         if (passthrough.isPresent() && host.https.isPresent()) {
             Listener listener = listener(oldest, Listener.Protocol.TLS, host.https.get(), Listener.Tls.NONE);
@@ -203,30 +164,10 @@ final class Ingresses {
                 of.apply(passthrough.get())
                         .warn("PathClosed", "TLS connections for " + host.name + " are rejected: " + e.getMessage());
             }
-        } else {
-            Comparator<IngressPath> ownerFirst =
-                    Comparator.comparing(path -> !path.ingress().namespace().equals(owner));
-            for (IngressPath path : paths.stream().sorted(ownerFirst).toList()) {
-                Optional<JsonNode> entry = tlsEntry(inputs, path);
-                try {
-                    if (entry.isPresent() && host.https.isPresent()) {
-                        ObjectKey secret = path.ingress()
-                                .sibling(
-                                        Kind.SECRET,
-                                        Json.text(entry.get().path("secretName"))
-                                                .orElseThrow(() -> Problem.unsupported("tls has no secretName")));
-                        Listener.Tls settings =
-                                new Listener.Tls(List.of(Secrets.certificate(inputs, secret)), Optional.empty(), false);
-                        served.listeners.add(listener(oldest, Listener.Protocol.HTTPS, host.https.get(), settings));
-                        break;
-                    }
-                } catch (Problem.Failure e) {
-                    of.apply(path)
-                            .warn(
-                                    "InvalidCertificate",
-                                    "there is no certificate for " + host.name + ": " + e.getMessage());
-                }
-            }
+        } else if (host.https.isPresent()) {
+            terms.settings()
+                    .ifPresent(settings -> served.listeners.add(
+                            listener(oldest, Listener.Protocol.HTTPS, host.https.get(), settings)));
         }
         if (host.http.isEmpty() || (!tls.isEmpty() && host.https.isEmpty())) {
             paths.forEach(path -> of.apply(path)
@@ -237,17 +178,6 @@ final class Ingresses {
                                     + ": a Gateway has the host or the port, or a node cannot listen on it"));
         }
         return tls;
-    }
-
-    private static Optional<JsonNode> tlsEntry(Inputs inputs, IngressPath path) {
-        List<JsonNode> entries =
-                items(inputs.find(path.ingress()).orElseThrow().spec().path("tls"));
-        return Stream.<Predicate<List<String>>>of(
-                        hosts -> hosts.contains(path.host()),
-                        hosts -> hosts.contains(path.host().replaceFirst("^[^.]+", "*")),
-                        List::isEmpty)
-                .flatMap(fits -> entries.stream().filter(entry -> fits.test(texts(entry.path("hosts")))))
-                .findFirst();
     }
 
     private static Listener listener(
@@ -273,6 +203,7 @@ final class Ingresses {
     private static void addRoutes(
             Inputs inputs,
             Set<String> tls,
+            IngressTls terms,
             List<IngressPath> paths,
             Map<List<Object>, IngressPath> canaries,
             Function<IngressPath, Annotations> of,
@@ -285,7 +216,10 @@ final class Ingresses {
         Set<String> regex = namespaces(
                 paths,
                 path -> of.apply(path).flag("use-regex", false)
-                        || of.apply(path).text("rewrite-target").isPresent());
+                        || of.apply(path)
+                                .text("rewrite-target")
+                                .filter(target -> !target.equals(path.path()))
+                                .isPresent());
         Set<String> spelt = paths.stream().map(IngressPath::path).collect(Collectors.toSet());
         Set<List<Object>> seen = new HashSet<>();
         Set<ObjectKey> ingresses = new HashSet<>();
@@ -308,10 +242,19 @@ final class Ingresses {
                         isRegex,
                         addsSlash,
                         ingresses.add(path.ingress()),
-                        namespace.equals(owner)));
+                        namespace.equals(owner)
+                                && Scopes.of(inputs, namespace).paths().isEmpty(),
+                        terms.clients()));
             }
         }
-        Set<String> closed = namespaces(paths, path -> of.apply(path).closesHost());
+        Set<String> closed = namespaces(paths, path -> of.apply(path).closesHost() || !terms.honours(path));
+        closed.addAll(inputs.read(
+                () -> IngressIndex.of(inputs).closed().getOrDefault(paths.get(0).host(), Set.of())));
+        if (terms.clients().isPresent()
+                && served.listeners.stream().noneMatch(one -> one.tls().ofSite().isPresent())) {
+            closed.add(owner);
+            routes.replaceAll(IngressRoutes::withoutClients);
+        }
         List<IngressRoutes.Result> open = new ArrayList<>();
         for (IngressRoutes one : routes) {
             IngressRoutes.Result result = one.translate(inputs, false);

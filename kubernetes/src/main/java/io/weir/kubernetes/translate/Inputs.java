@@ -29,6 +29,7 @@ final class Inputs {
     private final Map<Kind, List<Resource>> byKind = new EnumMap<>(Kind.class);
     private Map<ObjectKey, JsonNode> objects = Map.of();
     private Map<Item, String> rejected = Map.of();
+    private Set<Kind> unreadable = Set.of();
     private Instant now = Instant.EPOCH;
     private Set<ObjectKey> needed = new HashSet<>();
     private Map<Object, Memo> previous = new HashMap<>();
@@ -39,7 +40,9 @@ final class Inputs {
         this.settings = settings;
     }
 
-    void begin(Map<ObjectKey, JsonNode> newObjects, Map<Item, String> newRejected, Instant time) {
+    void begin(
+            Map<ObjectKey, JsonNode> newObjects, Map<Item, String> newRejected, Set<Kind> newUnreadable, Instant time) {
+        unreadable = Set.copyOf(newUnreadable);
         objects = newObjects;
         rejected = Map.copyOf(newRejected);
         now = time;
@@ -87,6 +90,11 @@ final class Inputs {
                     return Optional.ofNullable(objects.get(key));
                 })
                 .map(node -> Resource.of(key, node));
+    }
+
+    /** Whether objects of the kind may exist, but are not known. */
+    boolean isUnreadable(Kind kind) {
+        return read(() -> unreadable.contains(kind));
     }
 
     /** The messages for items that a node has rejected. */

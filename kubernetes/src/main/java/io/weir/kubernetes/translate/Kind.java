@@ -2,6 +2,7 @@ package io.weir.kubernetes.translate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** The kinds of Kubernetes objects that Weir reads. */
@@ -54,6 +55,27 @@ public enum Kind {
 
     public String version() {
         return version;
+    }
+
+    /** The usual one first. The others, of older releases of Gateway API, have the same fields. */
+    public List<String> versions() {
+        return switch (this) {
+            case REFERENCE_GRANT -> List.of(version, "v1beta1");
+            case BACKEND_TLS_POLICY -> List.of(version, "v1alpha3");
+            case TLS_ROUTE -> List.of(version, "v1alpha3", "v1alpha2");
+            case TCP_ROUTE, GRPC_ROUTE -> List.of(version, "v1alpha2");
+            default -> List.of(version);
+        };
+    }
+
+    /** Whether it comes from a custom resource definition. */
+    public boolean isCustom() {
+        return group.equals(GATEWAY_API) || this == WEIR_POLICY;
+    }
+
+    /** Whether anything can be served safely without its objects. Namespaces have the scopes. */
+    public boolean isOptional() {
+        return isCustom() || this == INGRESS || this == INGRESS_CLASS || this == CONFIG_MAP;
     }
 
     public String apiVersion() {

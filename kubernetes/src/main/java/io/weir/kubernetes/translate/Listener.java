@@ -3,6 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,12 +86,29 @@ record Listener(
     /**
      * @param clientTrust the authorities of client certificates, if these are requested
      * @param insecureFallback whether clients without a valid certificate are accepted
+     * @param ofSite for the clients of this host alone
      */
-    record Tls(List<Secrets.Named> certificates, Optional<Secrets.Named> clientTrust, boolean insecureFallback) {
+    record Tls(
+            List<Secrets.Named> certificates,
+            Optional<Secrets.Named> clientTrust,
+            boolean insecureFallback,
+            Optional<SiteClient> ofSite) {
+        Tls(List<Secrets.Named> certificates, Optional<Secrets.Named> clientTrust, boolean insecureFallback) {
+            this(certificates, clientTrust, insecureFallback, Optional.empty());
+        }
+
         static final Tls NONE = new Tls(List.of(), Optional.empty(), false);
 
         boolean validatesClientsAs(Tls other) {
             return clientTrust.equals(other.clientTrust) && insecureFallback == other.insecureFallback;
+        }
+    }
+
+    /** The {@code client} of a site, with the secrets that it refers to. */
+    record SiteClient(ObjectNode fields, Fragment needs) {
+        ObjectNode addTo(Fragment target) {
+            target.addAll(needs);
+            return fields;
         }
     }
 
@@ -110,6 +129,12 @@ record Listener(
 
         } else if (!Hosts.isValid(hostname) || port < 1 || port > 65_535) {
             refused.add(new Problem(Problem.UNSUPPORTED, "the hostname or the port is invalid"));
+        }
+        Scope scope = Scopes.of(inputs, owner.namespace());
+        if (protocol != Protocol.TCP && !scope.hasHost(hostname)) {
+            refused.add(new Problem(Scopes.REASON, Scopes.hostMessage(scope, hostname)));
+        } else if (protocol != Protocol.TCP && !scope.paths().isEmpty()) {
+            refused.add(new Problem(Scopes.REASON, Scopes.pathMessage(scope, "/")));
         }
         Tls tls = protocol.needsCertificate() ? tls(inputs, gateway, owner, spec, refused, unresolved) : Tls.NONE;
         List<Kind> kinds = kinds(spec.path("allowedRoutes").path("kinds"), protocol.routeKinds(), unresolved);

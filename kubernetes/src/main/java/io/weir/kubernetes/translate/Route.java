@@ -6,6 +6,7 @@ import static io.weir.kubernetes.translate.Json.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -172,7 +173,23 @@ record Route(
         if (attachments.isEmpty()) {
             throw Problem.failure("NoMatchingListenerHostname", "no listener has one of the route's hostnames");
         }
+        Scope scope = Scopes.of(draft.inputs, key.namespace());
+        attachments.forEach(one -> requireWithin(scope, one));
         return attachments;
+    }
+
+    private static void requireWithin(Scope scope, Attachment attachment) {
+        if (attachment.listener.protocol() == Listener.Protocol.TCP) {
+            return;
+        }
+        for (String host : attachment.hosts) {
+            if (!scope.hasHost(host)) {
+                throw Problem.failure(Scopes.REASON, Scopes.hostMessage(scope, host));
+            }
+        }
+        if (!attachment.listener.protocol().isHttp() && !scope.paths().isEmpty()) {
+            throw Problem.failure(Scopes.REASON, Scopes.pathMessage(scope, "/"));
+        }
     }
 
     /** A route that is not attached still reports whether its backends exist. */

@@ -6,12 +6,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.cert.CRL;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Turns the content of Secrets and ConfigMaps into {@code secret:} references. The content stays out of the part. */
 final class Secrets {
@@ -19,6 +27,8 @@ final class Secrets {
     static final String NO_AUTHORITY = "NoValidCACertificate";
 
     private static final String INVALID = "InvalidSecret";
+    private static final int DNS_NAME = 2;
+    private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([^,]+)");
 
     /** A name or reference for the configuration, with what it needs in the part. */
     record Named(String name, Fragment fragment) {
@@ -140,20 +150,81 @@ final class Secrets {
     /** Returns the PEM text. */
     static String requireCertificates(Inputs inputs, ObjectKey object, String key) {
         String pem = value(inputs, object, key);
-        if (!inputs.derived(List.of("pem", pem), () -> hasCertificates(pem))) {
+        if (!inputs.derived(List.of("pem", pem), () -> !certificates(pem).isEmpty())) {
             throw Problem.failure(INVALID, key + " of " + object + " has no certificate in PEM");
         }
         return pem;
     }
 
-    private static boolean hasCertificates(String pem) {
+    /** The DNS names of the Secret's certificate, or else its common name. None if it has no valid certificate. */
+    static List<String> hosts(Inputs inputs, ObjectKey secret) {
+        try {
+            String pem = requireCertificates(inputs, secret, "tls.crt");
+            return inputs.derived(
+                    List.of("hosts", pem), () -> hosts(certificates(pem).get(0)));
+        } catch (Problem.Failure e) {
+            return List.of();
+        }
+    }
+
+    private static List<String> hosts(X509Certificate certificate) {
+        try {
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            Stream<String> hosts = names == null
+                    ? COMMON_NAME
+                            .matcher(certificate.getSubjectX500Principal().getName())
+                            .results()
+                            .map(name -> name.group(1))
+                    : names.stream()
+                            .filter(name -> name.get(0).equals(DNS_NAME))
+                            .map(name -> String.valueOf(name.get(1)));
+            return hosts.map(host -> host.toLowerCase(Locale.ROOT)).toList();
+        } catch (CertificateException e) {
+            return List.of();
+        }
+    }
+
+    /** The reference to {@code ca.crl}. It is checked here, since a node would reject the listener of all hosts for it. */
+    static String revocations(Inputs inputs, ObjectKey secret, Fragment target) {
+        List<X509Certificate> authorities = certificates(value(inputs, secret, "ca.crt"));
+        try {
+            Collection<? extends CRL> lists =
+                    CertificateFactory.getInstance("X.509").generateCRLs(bytes(value(inputs, secret, "ca.crl")));
+            if (!lists.isEmpty() && lists.stream().allMatch(list -> isSigned((X509CRL) list, authorities))) {
+                return reference(inputs, secret, "ca.crl", target);
+            }
+        } catch (GeneralSecurityException e) {
+            // Reported below.
+        }
+        throw Problem.failure(INVALID, "ca.crl of " + secret + " is not a revocation list of its ca.crt");
+    }
+
+    private static boolean isSigned(X509CRL list, List<X509Certificate> authorities) {
+        for (X509Certificate authority : authorities) {
+            try {
+                list.verify(authority.getPublicKey());
+                return true;
+            } catch (GeneralSecurityException e) {
+                // Another authority may have signed it.
+            }
+        }
+        return authorities.stream()
+                .noneMatch(one -> one.getSubjectX500Principal().equals(list.getIssuerX500Principal()));
+    }
+
+    private static ByteArrayInputStream bytes(String text) {
+        return new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static List<X509Certificate> certificates(String pem) {
         try {
             return pem.contains("-----BEGIN CERTIFICATE-----")
-                    && !CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1)))
-                            .isEmpty();
+                    ? CertificateFactory.getInstance("X.509").generateCertificates(bytes(pem)).stream()
+                            .map(X509Certificate.class::cast)
+                            .toList()
+                    : List.of();
         } catch (CertificateException e) {
-            return false;
+            return List.of();
         }
     }
 }

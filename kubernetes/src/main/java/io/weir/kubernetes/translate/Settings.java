@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param service the Service in front of the nodes, which has the public addresses and ports
  * @param bindAddress where listeners listen without a pool
  * @param trusted the networks of the proxies in front of all listeners
+ * @param defaultCertificate the Secret for hosts of Ingresses that have none
+ * @param externalNames whether routes of Gateway API may have Services of the type ExternalName
  */
 public record Settings(
         Optional<String> addressPool,
@@ -17,7 +19,9 @@ public record Settings(
         String bindAddress,
         String ingressClass,
         List<String> trusted,
-        boolean proxyProtocol) {
+        boolean proxyProtocol,
+        Optional<ObjectKey> defaultCertificate,
+        boolean externalNames) {
 
     /** @throws IllegalArgumentException if the pool is not a network */
     public Settings {

@@ -100,7 +100,9 @@ final class Sockets {
                     "hosts",
                     listener.hostname().equals(Hosts.ANY) ? List.of() : List.of(listener.hostname()),
                     "certificates",
-                    certificates));
+                    certificates,
+                    "client",
+                    listener.tls().ofSite().map(client -> client.addTo(part))));
         }
         Listener first = listeners.get(0);
         if (first.protocol() == Listener.Protocol.HTTP) {

@@ -28,8 +28,28 @@ public final class Translator {
      * @param rejected items of an earlier part that a node has rejected, with its message
      */
     public Translation translate(Map<ObjectKey, JsonNode> objects, Map<Item, String> rejected, Instant now) {
-        inputs.begin(objects, rejected, now);
+        return translate(objects, rejected, Set.of(), now);
+    }
+
+    /** Whether a part was translated without the objects of a kind. */
+    public static boolean lacks(String part, Kind kind) {
+        return part.contains('"' + marker(kind) + '"');
+    }
+
+    private static String marker(Kind kind) {
+        return "kubernetes_without_" + kind.plural();
+    }
+
+    /** @param unreadable kinds that are installed, but whose objects are not known. What they could restrict is closed */
+    public Translation translate(
+            Map<ObjectKey, JsonNode> objects, Map<Item, String> rejected, Set<Kind> unreadable, Instant now) {
+        inputs.begin(objects, rejected, unreadable, now);
         Fragment part = new Fragment();
+        unreadable.forEach(kind -> part.add(
+                Item.UPSTREAMS,
+                marker(kind),
+                new ObjectKey(kind, "", ""),
+                Json.mapping("endpoints", Json.node(List.of()))));
         Map<ObjectKey, JsonNode> statuses = new LinkedHashMap<>();
         Set<Event> events = new LinkedHashSet<>();
         List<Route> routes = Stream.of(Kind.HTTP_ROUTE, Kind.GRPC_ROUTE, Kind.TLS_ROUTE, Kind.TCP_ROUTE)

@@ -72,6 +72,7 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
     private static final Pattern SESSION_COOKIE = Pattern.compile("(__Host-|__Secure-)?weir-.*");
 
     private static final int MAX_DEPTH = 50;
+    private static final String UNREADABLE = "Unreadable";
 
     static WeirPolicy of(Inputs inputs, ObjectKey key) {
         return inputs.derived(key, () -> {
@@ -107,6 +108,7 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
         if (kind.equals("authenticate") && fields instanceof ObjectNode authenticate) {
             // Otherwise it would remove headers from the requests of other namespaces.
             authenticate.put("other-routes", "keep");
+            Scopes.confine(inputs, policy.key().namespace(), authenticate);
         }
         fragment.add(Item.POLICIES, policy.key().itemName(), policy.key(), mapping(kind, fields));
         fragment.check(inputs);
@@ -161,6 +163,12 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
 
     /** Those with {@code targetRefs} for the object, and for this section of it. */
     static List<WeirPolicy> attachedTo(Inputs inputs, ObjectKey object, String section) {
+        if (inputs.isUnreadable(Kind.WEIR_POLICY)) {
+            Problem unknown = new Problem(
+                    UNREADABLE, "WeirPolicies cannot be read, and one may restrict access; see weir status");
+            return List.of(
+                    new WeirPolicy(object.sibling(Kind.WEIR_POLICY, "*"), "", new Fragment(), Optional.of(unknown)));
+        }
         return Stream.of("", section)
                 .distinct()
                 .flatMap(name -> new PolicyTarget(object, name).policies(inputs, Kind.WEIR_POLICY).stream())
@@ -171,7 +179,11 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
     /** Returns its name. The message has no details, as the route may be in another namespace. */
     String addTo(Fragment target) {
         if (problem.isPresent()) {
-            throw Problem.failure("InvalidPolicy", key + " is missing or invalid; see its status");
+            throw Problem.failure(
+                    "InvalidPolicy",
+                    problem.get().reason().equals(UNREADABLE)
+                            ? problem.get().message()
+                            : key + " is missing or invalid; see its status");
         }
         target.addAll(fragment);
         return key.itemName();

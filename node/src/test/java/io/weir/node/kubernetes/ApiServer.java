@@ -190,6 +190,21 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
+    /** As an older release of Gateway API does. */
+    void serveOnly(String kind, String version) {
+        patch(
+                "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" + plural(kind) + "." + GATEWAY_API,
+                "[{ op: replace, path: /spec/versions, value: [{ name: v1, served: false, storage: true, %2$s }, { name: %1$s, served: true, storage: false, %2$s }] }]"
+                        .formatted(
+                                version,
+                                "schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }"));
+        Await.until(
+                () -> kind + " in " + version,
+                () -> send("GET", "/apis/" + GATEWAY_API + "/" + version + "/" + plural(kind), "application/json", "")
+                                .statusCode()
+                        == 200);
+    }
+
     private static String plural(String kind) {
         return (kind.toLowerCase(Locale.ROOT).replaceFirst("cy$", "cie").replaceFirst("ss$", "sse")) + "s";
     }

@@ -90,6 +90,12 @@ class ProcessKubernetesTest {
             new Namespaces(0).close();
             try (ApiServer api = new ApiServer(folder.resolve("api"))) {
                 api.installChart();
+                JsonNode pod = api.get("/apis/apps/v1/namespaces/weir/statefulsets/weir")
+                        .at("/spec/template/spec");
+                assertThat(pod.at("/containers/0/lifecycle/preStop/sleep/seconds")
+                                .asInt())
+                        .isEqualTo(70);
+                assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(130);
                 api.issueToken();
                 List<String> settings = new ArrayList<>(api.podEnvironment());
                 settings.addAll(List.of(
@@ -101,8 +107,54 @@ class ProcessKubernetesTest {
                         ProcessCluster.start(folder.resolve("weir"), NODES, "", settings.toArray(String[]::new))) {
                     new Cases(folder, api, cluster).run();
                 }
+                settings.removeIf(setting -> setting.startsWith(EDGE + ":"));
+                withOlderDefinitionsAndFewerRights(folder, api, settings.toArray(String[]::new));
             }
             System.exit(0);
+        }
+
+        private static void withOlderDefinitionsAndFewerRights(Path folder, ApiServer api, String[] settings) {
+            api.serveOnly("ReferenceGrant", "v1beta1");
+            api.serveOnly("ListenerSet", "v1alpha1");
+            api.apply(
+                    "{ apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: { name: late }, spec: { controllerName: weir.io/gateway-controller } }");
+            api.apply(
+                    """
+    { apiVersion: v1, kind: Service, metadata: { name: far, namespace: weir }, spec: { ports: [{ port: 80 }] } }
+    ---
+    apiVersion: gateway.networking.k8s.io/v1beta1
+    kind: ReferenceGrant
+    metadata: { name: shop, namespace: weir }
+    spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: shop }], to: [{ group: "", kind: Service }] }
+    ---
+    apiVersion: gateway.networking.k8s.io/v1
+    kind: HTTPRoute
+    metadata: { name: far, namespace: shop }
+    spec:
+      parentRefs: [{ name: public }]
+      rules: [{ matches: [{ path: { type: PathPrefix, value: /far } }], backendRefs: [{ name: far, namespace: weir, port: 80 }] }]
+    """);
+            String role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/weir-weir";
+            String rule =
+                    "[{ op: test, path: /rules/4/apiGroups, value: [weir.io] }, { op: replace, path: /rules/4/resources, value: [%s] }]";
+            api.patch(role, rule.formatted("nothing"));
+            try (ProcessCluster node = ProcessCluster.start(folder.resolve("restricted"), 1, "", settings)) {
+                Await.until(() -> "the class is accepted", () -> api.get(
+                                "/apis/gateway.networking.k8s.io/v1/gatewayclasses/late")
+                        .path("status")
+                        .toString()
+                        .contains("\"True\""));
+                Await.until(() -> node.get(0, "/v1/status"), () -> node.get(0, "/v1/status")
+                        .contains("lacks the right to list and watch weirpolicies"));
+                // An unknown policy may restrict any route.
+                Cases.await(0, "/far", answer -> answer.status() == 500);
+
+                api.patch(role, rule.formatted("weirpolicies"));
+                // The old ReferenceGrant allows the Service, which has no pods.
+                Cases.await(0, "/far", answer -> answer.status() == 503);
+                Await.until(() -> node.get(0, "/v1/status"), () -> node.get(0, "/v1/status")
+                        .contains("listenersets are installed in a version that Weir cannot read"));
+            }
         }
 
         private interface Case {

@@ -30,10 +30,34 @@ import org.yaml.snakeyaml.Yaml;
 /** Kubernetes objects in memory, which get the status that their translation asks for. */
 final class Cluster {
     static final TestCa CA = TestCa.root("kubernetes");
-    static final Settings POOL =
-            new Settings(Optional.of("127.0.10.0/24"), Optional.empty(), "0.0.0.0", "weir", List.of(), false);
-    static final Settings SHARED =
-            new Settings(Optional.empty(), Optional.of(key("Service weir/weir")), "0.0.0.0", "weir", List.of(), false);
+    static final Settings POOL = new Settings(
+            Optional.of("127.0.10.0/24"),
+            Optional.empty(),
+            "0.0.0.0",
+            "weir",
+            List.of(),
+            false,
+            Optional.empty(),
+            false);
+    static final Settings SHARED = new Settings(
+            Optional.empty(),
+            Optional.of(key("Service weir/weir")),
+            "0.0.0.0",
+            "weir",
+            List.of(),
+            false,
+            Optional.empty(),
+            false);
+
+    static final Settings OPTIONS = new Settings(
+            POOL.addressPool(),
+            Optional.empty(),
+            "0.0.0.0",
+            "weir",
+            List.of(),
+            false,
+            Optional.of(key("Secret weir/default")),
+            true);
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");

@@ -67,6 +67,8 @@ final class Traffic implements AutoCloseable {
                         ? new HttpCalls.Reply(
                                 200,
                                 Map.of(
+                                        "set-cookie",
+                                        List.of("renewed=1"),
                                         "x-user",
                                         List.of("ann"),
                                         "x-asked",

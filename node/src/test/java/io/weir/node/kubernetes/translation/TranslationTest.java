@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the tables in {@code resources/kubernetes/translation}. Their lines, which continue on indented ones:
  *
  * <pre>
- * == TITLE                             starts with {@link #BASE}; "(shared)" in the title: without an address pool
+ * == TITLE                             starts with {@link #BASE}; "(shared)" in the title: without an address pool;
+ *                                      "(options)": with {@link Cluster#OPTIONS}
  * KIND [NAMESPACE/]NAME: YAML          see {@link Cluster#put}
  * delete KIND NAME
  * reject SECTION NAME                  as a node does
@@ -156,7 +157,10 @@ final class TranslationTest {
     }
 
     private static Cluster cluster(String title) {
-        Cluster cluster = new Cluster(title.contains("(shared)") ? Cluster.SHARED : Cluster.POOL);
+        Cluster cluster = new Cluster(
+                title.contains("(shared)")
+                        ? Cluster.SHARED
+                        : title.contains("(options)") ? Cluster.OPTIONS : Cluster.POOL);
         for (String service : List.of("a", "b", "c", "tls", "mtls", "other/d", "other/e")) {
             cluster.put("Service " + service, "{ports: [{name: web, port: 80}]}");
         }

@@ -65,16 +65,30 @@ final class TranslatorTest {
 
     @Test
     void allListenersTrustTheLoadBalancer() {
-        Cluster behind = new Cluster(
-                new Settings(Optional.empty(), Optional.empty(), "0.0.0.0", "weir", List.of("10.0.0.0/8"), true));
+        Cluster behind = new Cluster(new Settings(
+                Optional.empty(),
+                Optional.empty(),
+                "0.0.0.0",
+                "weir",
+                List.of("10.0.0.0/8"),
+                true,
+                Optional.empty(),
+                false));
         behind.put("Gateway web", "{gatewayClassName: weir, listeners: [{name: l, port: 80, protocol: HTTP}]}");
         assertThat(behind.settle().part()).contains("\"proxy-protocol\":\"accept\"", "\"trusted\":[\"10.0.0.0/8\"]");
     }
 
     @Test
     void aFullPoolLeavesAGatewayWithoutAddress() {
-        Cluster small = new Cluster(
-                new Settings(Optional.of("127.0.10.4/30"), Optional.empty(), "0.0.0.0", "weir", List.of(), false));
+        Cluster small = new Cluster(new Settings(
+                Optional.of("127.0.10.4/30"),
+                Optional.empty(),
+                "0.0.0.0",
+                "weir",
+                List.of(),
+                false,
+                Optional.empty(),
+                false));
         for (String name : List.of("first", "second")) {
             small.put("Gateway " + name, "{gatewayClassName: weir, listeners: [{name: l, port: 80, protocol: HTTP}]}");
         }
@@ -85,7 +99,15 @@ final class TranslatorTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.10.0", "127.0.10.0/31", "127.0.300.0/24", "::1/24"})
     void rejectsAPoolThatIsNoNetwork(String pool) {
-        assertThatThrownBy(() -> new Settings(Optional.of(pool), Optional.empty(), "0.0.0.0", "weir", List.of(), false))
+        assertThatThrownBy(() -> new Settings(
+                        Optional.of(pool),
+                        Optional.empty(),
+                        "0.0.0.0",
+                        "weir",
+                        List.of(),
+                        false,
+                        Optional.empty(),
+                        false))
                 .hasMessageContaining(pool);
     }
 }
