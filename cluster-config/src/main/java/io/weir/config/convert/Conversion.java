@@ -15,8 +15,9 @@ import java.util.List;
  * @param routes the number of routes in the result
  * @param blocked how many of them respond with 501
  * @param listeners the number of listeners in the result
+ * @param advice the option that the source needs, for the first line of the report; empty if there is none
  */
-public record Conversion(String yaml, List<Line> report, int routes, int blocked, int listeners) {
+public record Conversion(String yaml, List<Line> report, int routes, int blocked, int listeners, String advice) {
     public enum Format {
         OPENAPI,
         NGINX,
@@ -69,7 +70,8 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
         String yaml = draft.finish();
         List<Line> report = new ArrayList<>();
         source.report(report);
-        return new Conversion(yaml, report, draft.count("routes"), draft.blockedRoutes(), draft.count("listeners"));
+        return new Conversion(
+                yaml, report, draft.count("routes"), draft.blockedRoutes(), draft.count("listeners"), draft.advice());
     }
 
     static String read(Path file) throws IOException {

@@ -38,6 +38,8 @@ final class Draft {
     private final Map<String, Object> defaults = map();
     private final Set<String> names = new HashSet<>();
 
+    private String advice = "";
+
     private record Item(Map<String, Object> fields, Statement origin) {}
 
     Draft() {
@@ -167,6 +169,15 @@ final class Draft {
                 .filter(fields -> name.equals(fields.get("name")))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Sets the first line of the report. */
+    void advise(String sentence) {
+        advice = sentence;
+    }
+
+    String advice() {
+        return advice;
     }
 
     int count(String name) {

@@ -198,6 +198,7 @@ final class HaproxyCondition {
                                         .toList()))
                         : Condition.UNKNOWN;
             case "path" -> path(patterns, origin);
+            case "base" -> isEdited("Host") ? Condition.UNKNOWN : base(patterns, origin);
             case "url", "pathq" -> state.path.isUnchanged() ? patterns.test("uri", Kind.REGEX) : Condition.UNKNOWN;
             case "ssl_fc_sni" ->
                 state.listeners(HaproxyState.Port::tls)
@@ -296,6 +297,22 @@ final class HaproxyCondition {
                 .map(regex -> state.path.passes(
                         RequestTest.of(RequestTest.PATH, Kind.REGEX, Regexes.forEncodedPaths(regex)), state.requests))
                 .orElse(Condition.UNKNOWN);
+    }
+
+    /** {@code base} is the header Host, followed by the path. */
+    private Condition base(Patterns patterns, Statement origin) {
+        if (!patterns.method.matches("str|beg")
+                || !patterns.values.stream().allMatch(value -> value.indexOf('/') > 0)) {
+            return Condition.UNKNOWN;
+        }
+        Condition any = Condition.NEVER;
+        for (String value : patterns.values) {
+            int slash = value.indexOf('/');
+            Patterns host = new Patterns("str", List.of(value.substring(0, slash)), patterns.anyCase);
+            Patterns path = new Patterns(patterns.method, List.of(value.substring(slash)), patterns.anyCase);
+            any = any.or(host(host, RequestTest.AUTHORITY, origin).and(path(path, origin)));
+        }
+        return any;
     }
 
     private static Condition host(Patterns patterns, String subject, Statement origin) {

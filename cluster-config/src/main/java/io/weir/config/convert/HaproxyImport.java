@@ -12,15 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Converts HAProxy's frontends to listeners and its backends to upstreams. */
 final class HaproxyImport {
-    private static final Pattern QUIC = Pattern.compile("^quic[46]@");
     private static final Pattern TUNING = Pattern.compile(
             "no|id|description|backlog|fullconn|http-reuse|hash-type|retry-on|load-server-state-from-file|unique-id-format|filter|tcp-request inspect-delay|timeout (queue|check|tarpit|\\w+-fin)"
-                    + "|option (forwardfor|redispatch|http-keep-alive|http-server-close|httpclose|forceclose|http-pretend-keepalive|http-ignore-probes|http-buffer-request|http-no-delay"
+                    + "|option (forwardfor|redispatch|http-keep-alive|http-server-close|httpclose|forceclose|http-pretend-keepalive|http-ignore-probes|http-buffer-request|http-no-delay|http-use-htx"
                     + "|(cli|srv|)tcpka|abortonclose|prefer-last-server|splice-\\w+|tcp-smart-\\w+|nolinger|contstats|socket-stats|independent-streams|idle-close-on-response)");
     private static final Pattern LOGS = Pattern.compile(
             "log|log-tag|(error-)?log-format|capture|declare|http-(request|response) (capture|set-log-level)|option (\\w*log\\w*|\\w*log-[\\w-]+)");
@@ -164,20 +162,22 @@ final class HaproxyImport {
         }
         List<HaproxyState.Port> ports = new ArrayList<>();
         for (Statement bind : section.all("bind")) {
-            if (!Collections.disjoint(bind.arguments, List.of("interface", "namespace", "crt-list"))) {
-                bind.impossible(
-                        "interface, namespace and crt-list can restrict who connects; the listener is left out");
+            if (!Collections.disjoint(bind.arguments, List.of("interface", "namespace"))) {
+                bind.impossible("interface and namespace restrict who connects; " + Draft.NO_LISTENER);
                 continue;
             }
-            for (String address : bind.value().split(",", -1)) {
-                if (QUIC.matcher(address).find()) {
-                    if (!http
-                            || section.all("bind").stream().noneMatch(tcp -> quicBinds(section, tcp, tcp.value())
-                                    .contains(bind))) {
-                        bind.impossible("HTTP/3 needs a bind for TCP with the same address and the same TLS options");
-                    }
-                    continue;
-                }
+            if (HaproxyBind.certificates(bind).isEmpty()) {
+                bind.impossible("its crt-list cannot be read here, or can restrict who connects; " + Draft.NO_LISTENER);
+                continue;
+            }
+            if (HaproxyBind.hasQuic(bind)
+                    && (!http
+                            || section.all("bind").stream().noneMatch(tcp -> HaproxyBind.addresses(tcp).stream()
+                                    .anyMatch(address ->
+                                            quicBinds(section, tcp, address).contains(bind))))) {
+                bind.impossible("HTTP/3 needs a bind for TCP with the same address and the same TLS options");
+            }
+            for (String address : HaproxyBind.addresses(bind)) {
                 Map<String, Object> listener = listener(section, bind, address, http);
                 if (http) {
                     quicBinds(section, bind, address).forEach(quic -> Draft.addHttp3(listener, quic));
@@ -271,8 +271,7 @@ final class HaproxyImport {
     /** The binds for QUIC that differ from this one for TCP only in their ALPN. Weir has one set of TLS options for both. */
     private static List<Statement> quicBinds(Statement section, Statement tcp, String address) {
         return section.all("bind").stream()
-                .filter(bind -> QUIC.matcher(bind.value()).find()
-                        && QUIC.matcher(bind.value()).replaceFirst("").equals(address))
+                .filter(bind -> HaproxyBind.quicAddresses(bind).contains(address))
                 .filter(bind ->
                         tcp.arguments.contains("ssl") && optionsBesideAlpn(bind).equals(optionsBesideAlpn(tcp)))
                 .toList();
@@ -281,7 +280,7 @@ final class HaproxyImport {
     private static String optionsBesideAlpn(Statement bind) {
         return String.join(" ", bind.arguments)
                 .replaceFirst("^\\S+", "")
-                .replaceAll(" (alpn \\S+|allow-0rtt|accept-proxy)", "");
+                .replaceAll(" (alpn \\S+|allow-0rtt|accept-proxy|v4v6|v6only|tfo)", "");
     }
 
     /** A folder stands for its files. */
@@ -302,18 +301,19 @@ final class HaproxyImport {
     private Map<String, Object> listener(Statement section, Statement bind, String address, boolean http) {
         Map<String, Object> listener = map(
                 "address",
-                address.replaceFirst("^ipv[46]@", "").replaceFirst("^(\\*|::|\\[::]|):(?=\\d+$)", "0.0.0.0:"),
+                address,
                 "limits",
                 map("connections", Draft.number(setting(section, "maxconn").value())));
         List<String> words = bind.arguments;
         if (words.contains("ssl")) {
+            List<String> files = HaproxyBind.certificates(bind).orElseThrow().stream()
+                    .flatMap(this::certificateFiles)
+                    .distinct()
+                    .toList();
             Draft.set(
                     listener,
                     "tls.certificates",
-                    IntStream.range(1, words.size())
-                            .filter(at -> words.get(at - 1).equals("crt"))
-                            .mapToObj(words::get)
-                            .flatMap(this::certificateFiles)
+                    files.stream()
                             .map(path -> draft.share(
                                     "certificates",
                                     section.value(),
@@ -329,9 +329,7 @@ final class HaproxyImport {
             }
             bind.differs(
                     "Weir's own ciphers and protocols apply, and files that are added to a folder later are not used");
-            if (IntStream.range(1, words.size())
-                    .anyMatch(at -> words.get(at - 1).equals("crt")
-                            && certificateFiles(words.get(at)).anyMatch(path -> path.endsWith("/")))) {
+            if (files.stream().anyMatch(path -> path.endsWith("/"))) {
                 bind.impossible("its folder of certificates cannot be read here; name each file in certificates");
             }
         }
@@ -367,7 +365,7 @@ final class HaproxyImport {
             return Optional.empty();
         }
         Map<String, Object> upstream = map();
-        boolean complete = new HaproxyServers(backend, defaults.getOrDefault(backend, backend)).convert(upstream);
+        boolean complete = new HaproxyServers(backend, defaults.getOrDefault(backend, backend)).convert(upstream, http);
         balance(setting(backend, "balance"), upstream);
         time(backend, "connect", upstream, "timeouts.connect");
         time(backend, "server", upstream, "timeouts.idle");
@@ -376,6 +374,9 @@ final class HaproxyImport {
                 map("attempts", Draft.number(setting(backend, "retries").value()))));
         if (http) {
             time(backend, "server", upstream, "timeouts.response");
+            if (upstream.containsKey("limits")) {
+                Draft.set(upstream, "limits.wait", queueTime(backend));
+            }
             Statement cookie = setting(backend, "cookie");
             if (cookie.isPresent()) {
                 Draft.set(
@@ -389,6 +390,16 @@ final class HaproxyImport {
             }
         }
         return complete ? Optional.of(draft.share("upstreams", backend.value(), backend, upstream)) : Optional.empty();
+    }
+
+    /** HAProxy uses {@code timeout connect} in place of a missing {@code timeout queue}, and has no limit without both. */
+    private String queueTime(Statement backend) {
+        String time = Stream.of("timeout queue", "timeout connect")
+                .map(name -> Draft.duration(setting(backend, name).value(), "ms"))
+                .filter(one -> !one.equals("0s"))
+                .findFirst()
+                .orElse("1d");
+        return time.replaceFirst("^\\d{1,2}ms$", "100ms"); // Weir's minimum
     }
 
     private static void balance(Statement balance, Map<String, Object> upstream) {

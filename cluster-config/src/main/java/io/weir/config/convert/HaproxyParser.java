@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ final class HaproxyParser {
 
     private static final Pattern WORD =
             Pattern.compile("#.*|\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*)'|((?:\\\\.|[^\\s#])++)");
+    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z_]\\w*)");
     private static final Pattern SECTION = Pattern.compile(
             "global|defaults|frontend|backend|listen|resolvers|userlist|peers|cache|mailers|program|ring|http-errors|crt-store|log-forward|fcgi-app");
     private static final Set<String> TWO_WORDS = Set.of(
@@ -55,8 +57,19 @@ final class HaproxyParser {
             if (words.size() > keyword + 1 && TWO_WORDS.contains(words.get(keyword))) {
                 words.set(keyword, words.get(keyword) + " " + words.remove(keyword + 1));
             }
+            if (!words.isEmpty() && words.get(0).matches("bind|server")) {
+                words.replaceAll(word -> VARIABLE.matcher(word)
+                        .replaceAll(found -> Matcher.quoteReplacement(
+                                options.variable(found.group(1), file).orElse(found.group()))));
+            }
             if (!words.isEmpty()) {
                 parser.add(new Statement(place, words));
+            }
+            // Before HAProxy 1.6, an address could follow the name.
+            if (words.size() == 3
+                    && words.get(0).matches("frontend|listen")
+                    && words.get(2).contains(":")) {
+                parser.add(new Statement(place, List.of("bind", words.get(2))));
             }
         }
         if (!parser.open.isEmpty()) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Follows requests through the rules of a frontend and of the backend that it selects. */
 final class HaproxyRules {
@@ -26,6 +27,14 @@ final class HaproxyRules {
             "reqi?rep|reqadd|reqi?del|http-request ((set|add|del|replace)-(header|value)|(set|replace)-path|set-var\\(.*|set-src)");
     private static final Pattern REGSUB =
             Pattern.compile("%\\[path,regsub\\([\"']?([^,\"']+)[\"']?,[\"']?([^,\"']*)[\"']?\\)]");
+    /** A sample that removes a fixed beginning of the host. */
+    private static final Pattern HOST_PREFIX = Pattern.compile(
+            "%\\[(?:req\\.)?hdr\\((?i:host)\\)(?:,lower)?,regsub\\(\\^([a-z\\d-]+\\\\?\\.),(?:,i?)?\\)]");
+
+    /** A target that ends with a sample that replaces a fixed beginning of the path. */
+    private static final Pattern PATH_PREFIX = Pattern.compile(
+            "[^?]*(%\\[(path|pathq|url|capture\\.req\\.uri),regsub\\((\\^/(?:[\\w/-]|\\\\\\.)*),([\\w/.-]*),?\\)])");
+
     private static final Pattern REQUEST_LINE = Pattern.compile("\\^\\(\\[\\^ :?]\\*\\) (/.*)");
     private static final Pattern RATE =
             Pattern.compile("\\{ (?:sc_http_req_rate\\(0\\)|sc0_http_req_rate|src_http_req_rate) g[te] (\\d{1,9}) }");
@@ -143,6 +152,9 @@ final class HaproxyRules {
                                         .filter(other -> phase(other) != phase(rule))
                                         .toList(),
                                 end);
+                    }
+                    if (rule.name.endsWith("redirect")) {
+                        return redirect(state.copy(matched), rule, section, HaproxyCondition.action(rule));
                     }
                     return edits ? edit(state.copy(matched), rule, next) : answer(state.copy(matched), rule, section);
                 },
@@ -362,10 +374,6 @@ final class HaproxyRules {
         } else if (rule.name.endsWith("use-service") && rule.value().equals("prometheus-exporter")) {
             rule.differs("it gets 404: metrics are on Weir's admin port");
             action.put("respond", map("status", 404));
-        } else if (rule.name.endsWith("redirect")) {
-            location(state, words, rule)
-                    .ifPresent(location ->
-                            action.put("redirect", map("status", status(words, "code", 302), "location", location)));
         } else if (rule.name.endsWith("return")
                 && words.stream().noneMatch(word -> word.matches(".*files?"))
                 && !after(words, "lf-string").contains("%")) {
@@ -392,10 +400,52 @@ final class HaproxyRules {
         return new HaproxyRoute(draft, file, frontend, section).respond(state, action, rule);
     }
 
-    private static Optional<String> location(HaproxyState state, List<String> words, Statement rule) {
-        if (words.contains("set-cookie") || words.contains("clear-cookie")) {
-            return Optional.empty();
+    /** A regsub in the target divides the requests into those that it changes, and the others. */
+    private List<Leaf> redirect(HaproxyState state, Statement rule, Statement section, List<String> words) {
+        String target = after(words, words.contains("prefix") ? "prefix" : "location");
+        Matcher host = HOST_PREFIX.matcher(target);
+        if (host.find() && !state.set.containsKey("Host")) {
+            rule.differs("a host that is shortened loses its port");
+            RequestTest test = RequestTest.of(RequestTest.HOSTS, Kind.REGEX, "^" + host.group(1) + "(?P<rest>.*)");
+            return state.requests
+                    .split(Condition.of(test))
+                    .map(
+                            matched -> redirect(
+                                    state.copy(matched),
+                                    rule,
+                                    section,
+                                    replaced(words, host.group(), HaproxyState.REST_OF_HOST)),
+                            others -> redirect(
+                                    state.copy(others), rule, section, replaced(words, host.group(), "%[hdr(host)]")));
         }
+        Matcher path = PATH_PREFIX.matcher(target);
+        if (path.matches() && words.contains("location") && state.path.isUnchanged()) {
+            List<String> plain = Stream.concat(
+                            replaced(words, path.group(1), "%[path]").stream(),
+                            path.group(2).equals("path") ? Stream.empty() : Stream.of("keep-query"))
+                    .toList();
+            return setByRegsub(
+                    state, rule, path.group(3), path.group(4), changed -> redirect(changed, rule, section, plain));
+        }
+        Optional<String> location = location(state, words, rule);
+        if (location.isEmpty()) {
+            return List.of(Leaf.blocked(state.requests, rule, "its target has a value without an equivalent"));
+        }
+        Map<String, Object> action =
+                map("redirect", map("status", status(words, "code", 302), "location", location.get()));
+        if (words.contains("set-cookie")) {
+            Draft.set(action, "response-headers.set.Set-Cookie", after(words, "set-cookie") + "; path=/;");
+        } else if (words.contains("clear-cookie")) {
+            Draft.set(action, "response-headers.set.Set-Cookie", after(words, "clear-cookie") + "; path=/; Max-Age=0;");
+        }
+        return new HaproxyRoute(draft, file, frontend, section).respond(state, action, rule);
+    }
+
+    private static List<String> replaced(List<String> words, String sample, String other) {
+        return words.stream().map(word -> word.replace(sample, other)).toList();
+    }
+
+    private static Optional<String> location(HaproxyState state, List<String> words, Statement rule) {
         String query = words.contains("drop-query") ? "" : "?{query}";
         if (words.contains("append-slash")) {
             rule.differs("a path that ends with a slash gets another, and one with a query gets one too");

@@ -18,13 +18,14 @@ import java.util.stream.Stream;
  */
 final class HaproxyServers {
     private static final Pattern CONVERTED = Pattern.compile(
-            "(?<!\\S)((weight|inter|rise|fall|cookie|verify|verifyhost|ca-file|proto|maxconn|resolvers|init-addr|port|check-sni) \\S+"
+            "(?<!\\S)((weight|inter|rise|fall|cookie|verify|verifyhost|ca-file|proto|maxconn|maxqueue|resolvers|init-addr|port|check-sni) \\S+"
                     + "|sni str\\(\\S+|on-marked-down shutdown-sessions|(no-)?(check|check-ssl|backup|ssl)|disabled|enabled|send-proxy(-v2\\S*)?) ");
     private static final Pattern FIXED_NAME = Pattern.compile("str\\((.+)\\)");
     private static final String CLOSED = "; the backend is left out, so that no unfit server gets traffic";
 
     private final Statement backend;
     private final Statement defaults;
+    private final EndpointLimits limits = new EndpointLimits("maxconn");
     private int backups;
     private boolean complete = true;
 
@@ -34,11 +35,12 @@ final class HaproxyServers {
     }
 
     /** Returns false if the upstream must not be used. */
-    boolean convert(Map<String, Object> upstream) {
+    boolean convert(Map<String, Object> upstream, boolean http) {
         List<Object> endpoints = new ArrayList<>();
         upstream.put("endpoints", endpoints);
         boolean allBackups = !lines("option allbackups").isEmpty();
         List<String> inherited = new ArrayList<>();
+        long queue = 0;
         for (Statement line : Stream.concat(defaults.all("default-server").stream(), backend.children.stream())
                 .toList()) {
             if (line.name.equals("default-server")) {
@@ -51,8 +53,19 @@ final class HaproxyServers {
                 Map<String, Object> endpoint = endpoint(line, words, allBackups);
                 endpoints.add(endpoint);
                 options(line, words, endpoint, upstream);
+                limits.add(line, after(words, "maxconn"), isOn(words, "backup"));
+                // Without maxqueue, or with 0, the queue has no limit.
+                String places = after(words, "maxqueue");
+                queue += places.matches("[1-9]\\d{0,8}") ? Long.parseLong(places) : EndpointLimits.MAX;
+                if (!places.isEmpty()) {
+                    line.differs(
+                            http
+                                    ? "all servers share one queue, with the sum of their maxqueue"
+                                    : "left out: maxqueue");
+                }
             }
         }
+        upstream.putAll(map("limits", http ? limits.ofRequests(queue) : limits.ofConnections()));
         return complete;
     }
 
@@ -103,13 +116,7 @@ final class HaproxyServers {
             moveProbePort(own, endpoint, upstream);
         }
         adopt(server, own, upstream);
-        upstream.putAll(map(
-                "protocol",
-                after(words, "proto"),
-                "limits",
-                map("connections", Draft.number(after(words, "maxconn"))),
-                "proxy-protocol",
-                proxyProtocol(server, words)));
+        upstream.putAll(map("protocol", after(words, "proto"), "proxy-protocol", proxyProtocol(server, words)));
         String rest =
                 CONVERTED.matcher(String.join(" ", words) + " ").replaceAll("").strip();
         if (!rest.isEmpty()) {

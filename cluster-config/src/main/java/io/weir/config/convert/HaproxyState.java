@@ -14,7 +14,15 @@ import java.util.regex.Pattern;
 
 /** What is known about some requests at a point of HAProxy's rules. Each branch works on its own copy. */
 final class HaproxyState {
-    private static final Pattern FORMAT = Pattern.compile("%\\[([^]]*)]|%(?:\\{[^}]*})?([A-Za-z]+|%)|[{}]");
+    /** Stands for the group {@code rest} of the route's regex for the host. No sample of HAProxy has this name. */
+    static final String REST_OF_HOST = "%[match.rest]";
+
+    private static final Pattern FORMAT =
+            Pattern.compile("%\\[((?:\\[[^]]*]|[^]])*+)]|%(?:\\{[^}]*})?([A-Za-z]+|%)|[{}]");
+
+    /** The client's host without its port. */
+    private static final Pattern BARE_HOST = Pattern.compile(
+            "(?:req\\.)?f?hdr\\((?i:host)\\)(?:,lower)?,(?:host_only|(?:field|word)\\(1,:\\)|regsub\\(:(?:\\\\d|\\[0-9])[+*]\\$?,(?:\"\")?,?\\))(?:,lower)?");
 
     final List<Port> ports;
 
@@ -74,7 +82,18 @@ final class HaproxyState {
             return set.getOrDefault(
                     name, name.equalsIgnoreCase("Host") ? "{request.authority}" : "{request.header." + name + "}");
         }
+        boolean ownHost = !set.containsKey("Host");
+        if (ownHost && BARE_HOST.matcher(expression).matches()) {
+            return "{request.host}";
+        }
+        // Later rules cannot have changed these since set-var.
+        String stored = variables.getOrDefault(expression, "");
+        if (stored.matches("src|method|pathq?|url") || ownHost && stored.matches("(?i)(req\\.)?f?hdr\\(host\\).*")) {
+            return value(stored);
+        }
         return switch (expression) {
+            case "base" -> value("hdr(Host)") + path.text();
+            case "match.rest" -> "{match.rest}";
             case "%%" -> "%";
             case "src", "%ci" -> "{client.address}";
             case "dst_port", "%fp" -> ofPorts(Port::number, "{request.port}");

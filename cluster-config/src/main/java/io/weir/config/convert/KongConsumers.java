@@ -56,8 +56,18 @@ final class KongConsumers {
     }
 
     void convert() {
-
         root.items("consumers").forEach(this::consumer);
+        for (Statement list : root.all("keyauth_credentials", "basicauth_credentials", "jwt_secrets", "acls")) {
+            for (Statement unowned :
+                    list.taken().children.stream().filter(Statement::isOpen).toList()) {
+                if (list.name.equals("acls") && !unowned.child("consumer").isPresent()) {
+                    unowned.notNeeded("it names no consumer, so it has no effect");
+                } else {
+                    unowned.takenWhole()
+                            .impossible("its consumer is not the username or id of a consumer in this file");
+                }
+            }
+        }
     }
 
     private void consumer(Statement consumer) {
@@ -122,10 +132,16 @@ final class KongConsumers {
     private List<Statement> credentials(Statement consumer, String list, String... fields) {
         List<Statement> usable = new ArrayList<>();
         for (Statement one : KongImport.of(root, consumer, "consumer", list)) {
-            if (Stream.of(fields)
-                    .map(field -> one.text(field, ""))
-                    .anyMatch(value -> value.isEmpty() || KongTemplate.isPlaceholder(value))) {
+            List<String> values =
+                    Stream.of(fields).map(field -> one.text(field, "")).toList();
+            if (values.stream().anyMatch(KongTemplate::isPlaceholder)) {
                 one.takenWhole().impossible(UNFILLED);
+                draft.advise(
+                        "Set the variables of the credentials and use --env: without their values, these consumers get 401.");
+            } else if (values.contains("")) {
+                one.takenWhole()
+                        .impossible("it has no " + fields[values.indexOf("")]
+                                + ": export the file from the running Kong, or use --env");
             } else if (scopes.ofConsumer(consumer).stream()
                     .map(Attached::plugin)
                     .anyMatch(plugin -> KongPlugins.mayDeny(plugin) && !KongPlugins.terminates(plugin))) {

@@ -11,10 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Converts what decides in nginx who may make a request: addresses, passwords, subrequests and limits. */
 final class NginxAccess {
+    /** Headers that forward-auth sets itself, or does not copy. */
+    private static final Pattern SET_FOR_AUTH = Pattern.compile(
+            "(?i)Host|Connection|Upgrade|Content-Length|X-Real-IP|X-Forwarded-.*|X-Original-(URL|URI|Method)|X-Auth-Request-Redirect");
+
     private static final String OWN_URL =
             "(?:(?:https?|\\{request\\.scheme})://(?:\\{request\\.\\w+}|[\\w.-]+))?\\{request\\.uri}";
 
@@ -112,7 +117,7 @@ final class NginxAccess {
     private List<Leaf> authenticate(boolean any, Function<NginxRoute, List<Leaf>> content) {
         List<Object> credentials = new ArrayList<>();
         scope.enabled("auth_basic").ifPresent(basic -> {
-            basic.differs("the file must have bcrypt hashes (htpasswd -B)");
+            basic.differs("the file must have bcrypt or apr1 hashes, not {SHA}, crypt or plain text");
             credentials.add(
                     map("basic", map("realm", basic.value(), "users", "file:" + scope.value("auth_basic_user_file"))));
         });
@@ -166,11 +171,17 @@ final class NginxAccess {
                                 ? ""
                                 : subrequest.value().substring(target.path().length()));
         pass.taken();
-        target.own()
-                .all("proxy_set_header")
-                .forEach(
-                        line -> line.differs(
-                                "the server gets Authorization, Cookie, X-Original-URL and X-Forwarded-Uri, -Host, -Proto, -Method and -For"));
+        // A client must not be able to send the server a header that nginx replaces.
+        boolean allHeaders = !target.value("proxy_pass_request_headers").equals("off")
+                && target.all("proxy_set_header").stream()
+                        .allMatch(line -> SET_FOR_AUTH.matcher(line.value()).matches());
+        String sent = "the server gets " + (allHeaders ? "the request's headers" : "only Authorization and Cookie")
+                + ", with Weir's X-Real-IP, X-Original-URL, -URI and -Method, and X-Forwarded-Uri, -Host, -Proto, -Method and -For";
+        target.own().all("proxy_set_header").forEach(line -> line.differs(sent));
+        if (!allHeaders) {
+            subrequest.differs(sent);
+        }
+        boolean cookies = false;
         List<String> copied = new ArrayList<>();
         for (Statement set : scope.all("auth_request_set")) {
             if (set.argument(1).matches("\\$upstream_http_(?!location|set_cookie)\\w+")) {
@@ -180,6 +191,13 @@ final class NginxAccess {
                         .replace('_', '-');
                 copied.add(header);
                 route.state.variables.put(set.value().replace("$", ""), "{request.header." + header + "}");
+            } else if (set.argument(1).equals("$upstream_http_set_cookie")
+                    && scope.all("add_header").stream()
+                            .anyMatch(line -> line.value().equalsIgnoreCase("Set-Cookie")
+                                    && line.argument(1).equals(set.value()))) {
+                cookies = true;
+                set.differs("the client gets all cookies of the server, whatever the status");
+                route.state.variables.put(set.value().replace("$", ""), ""); // so that add_header adds nothing
             }
         }
         Optional<Statement> page = NginxResponses.errorPage(scope, "401");
@@ -193,6 +211,7 @@ final class NginxAccess {
             path = path.replaceFirst("auth-request$", "forward-auth");
         }
         String asked = path;
+        List<String> returned = cookies ? List.of("Set-Cookie") : List.of();
         return addresses.stream()
                 .findFirst()
                 .map(address -> map(
@@ -200,6 +219,10 @@ final class NginxAccess {
                         url.group(1) + "://" + address + asked,
                         "original-url",
                         true,
+                        "copy-request-headers",
+                        allHeaders ? List.of("*") : List.of(),
+                        "client-response-headers",
+                        returned,
                         "copy-response-headers",
                         copied.stream().distinct().toList(),
                         "login",

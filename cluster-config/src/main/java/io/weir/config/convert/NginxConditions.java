@@ -19,6 +19,13 @@ final class NginxConditions {
 
     private static final Pattern FIELD =
             Pattern.compile("\\{(request\\.header\\.|query\\.|\\?cookie_|\\?http_(?=cookie))([\\w-]+)}");
+
+    /** A regex that tests only the end of a file's name, which is also that of the path. */
+    private static final Pattern EXTENSION = Pattern.compile("(\\^?\\.\\*\\??)?\\\\\\.(\\w+|\\((\\?:)?[\\w|?]+\\))\\$");
+
+    /** A regex whose only group is all that follows a fixed beginning of the path. */
+    private static final Pattern REST_OF_URI = Pattern.compile("(\\^?)(/[\\w/-]*)?\\((/?)\\.\\*\\)\\$?");
+
     private static final List<String> METHODS = List.of(
             "GET",
             "HEAD",
@@ -41,8 +48,15 @@ final class NginxConditions {
 
     private NginxConditions() {}
 
-    /** @param regex of the path or the host, if its groups become variables */
-    record Test(Condition condition, Optional<RequestTest> regex) {
+    /**
+     * @param regex of the path or the host, if its groups become variables
+     * @param withQuery whether the query follows the first group
+     */
+    record Test(Condition condition, Optional<RequestTest> regex, boolean withQuery) {
+        Test(Condition condition, Optional<RequestTest> regex) {
+            this(condition, regex, false);
+        }
+
         Test(Condition condition) {
             this(condition, Optional.empty());
         }
@@ -57,6 +71,9 @@ final class NginxConditions {
                     captureFrom(test, state);
                 }
             });
+            if (withQuery) {
+                state.variables.computeIfPresent("1", (name, group) -> group + "?{request.query}");
+            }
             return state;
         }
     }
@@ -103,12 +120,48 @@ final class NginxConditions {
             return new Test(Condition.UNKNOWN);
         }
         String operator = words.get(1).replaceFirst("^!", "");
+        Optional<Test> rest = restOfUri(test, words, state);
+        if (rest.isPresent()) {
+            return rest.get();
+        }
         Test found = compare(
                 state.expand(words.get(0)),
                 operator,
                 operator.equals("=") ? state.expand(words.get(2)) : words.get(2),
                 state);
         return operator.equals(words.get(1)) ? found : new Test(found.condition.not());
+    }
+
+    /** Routes have no groups of {@code $request_uri}. Where {@code $1} ends a URL, it is a group of the path and the query. */
+    private static Optional<Test> restOfUri(Statement test, List<String> words, NginxState state) {
+        Matcher regex = REST_OF_URI.matcher(words.get(2));
+        if (!words.get(0).equals("$request_uri")
+                || !words.get(1).matches("~\\*?")
+                || !regex.matches()
+                || !state.path.isUnchanged()) {
+            return Optional.empty();
+        }
+        String start = Objects.requireNonNullElse(regex.group(2), "") + regex.group(3);
+        RequestTest prefix = RequestTest.of(RequestTest.PATH, Kind.PREFIX, start);
+        boolean anchored =
+                !regex.group(1).isEmpty() || state.requests.required().stream().anyMatch(own -> own.implies(prefix));
+        boolean endsUrl = test.children.stream()
+                        .anyMatch(line -> line.name.matches("return|proxy_pass")
+                                && String.join(" ", line.arguments).matches("[^?]*\\$1"))
+                && test.children.stream()
+                                .flatMap(line -> NginxState.names(String.join(" ", line.arguments)).stream())
+                                .filter("1"::equals)
+                                .count()
+                        == 1;
+        if (start.isEmpty() || !anchored || !endsUrl) {
+            return Optional.empty();
+        }
+        Test path = compare(
+                state.path.text(),
+                words.get(1),
+                "^" + words.get(2).substring(regex.group(1).length()),
+                state);
+        return Optional.of(new Test(path.condition, path.regex, true));
     }
 
     /** @param operator {@code =}, {@code ~} or {@code ~*} */
@@ -144,6 +197,21 @@ final class NginxConditions {
         return switch (template) {
             case "{request.scheme}" -> listeners(state, socket -> holds.test(socket.tls ? "https" : "http"));
             case "{?https}" -> listeners(state, socket -> holds.test(socket.tls ? "on" : ""));
+            case "{?ssl_protocol}" ->
+                equal && operand.isEmpty() || operand.equals("^0?$")
+                        ? listeners(state, socket -> !socket.tls)
+                        : new Test(Condition.UNKNOWN);
+            case "{?is_args}" -> {
+                Condition some = matching("uri", "\\?.").condition;
+                yield new Test(
+                        some.and(Condition.of(holds.test("?"))).or(some.not().and(Condition.of(holds.test("")))));
+            }
+            case "{?request_filename}" ->
+                !equal
+                                && EXTENSION.matcher(operand).matches()
+                                && state.scope.all("alias").isEmpty()
+                        ? compare(state.path.text(), operator, operand, state)
+                        : new Test(Condition.UNKNOWN);
             case "{request.port}" -> listeners(state, socket -> holds.test(socket.port()));
             case "{request.method}" -> new Test(methods(equal ? List.of(operand) : METHODS, holds));
             case "{client.address}" ->

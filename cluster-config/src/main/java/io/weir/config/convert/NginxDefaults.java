@@ -31,6 +31,11 @@ final class NginxDefaults {
                 child.notNeeded("logs are node settings (weir.access-log)");
             } else if (CONVERTED.matcher(child.name).matches()) {
                 child.notNeeded("no route depends on it");
+            } else if (child.name.matches("(proxy|grpc)_ignore_headers")) {
+                child.notNeeded("Weir ignores X-Accel headers, and the others matter only to a cache");
+            } else if (child.name.equals("slice")) {
+                child.differs(
+                        "Weir's cache stores whole responses up to max-entry; the backend serves ranges of larger ones");
             } else if (child.name.equals("error_page")) {
                 child.differs("clients get the error itself, not this page");
             }

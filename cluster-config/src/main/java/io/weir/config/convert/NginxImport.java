@@ -70,6 +70,7 @@ final class NginxImport {
 
     void convert(Statement root) {
         Statement http = root.all("http").isEmpty() ? root : root.child("http").taken();
+        http.all("server").forEach(NginxFileTests::replace);
         List<NginxScope> servers = http.all("server").stream()
                 .map(server -> new NginxScope(List.of(server.taken(), http)))
                 .toList();
@@ -289,8 +290,8 @@ final class NginxImport {
                 continue;
             }
             Statement pass = server.child("proxy_pass");
-            String upstream =
-                    draft.share("upstreams", pass.value(), pass, NginxUpstreams.convert(stream, pass.value(), 80));
+            String upstream = draft.share(
+                    "upstreams", pass.value(), pass, NginxUpstreams.convert(stream, pass.value(), 80, false));
             draft.add(
                     "listeners",
                     "tcp-" + listen.value(),

@@ -22,7 +22,7 @@ final class NginxProxy {
 
     /** The variables that Weir's cache key covers by itself. */
     private static final Pattern KEYED = Pattern.compile(
-            "scheme|(http_|proxy_)?host|proxy_port|server_name|request_method|(request_|document_)?uri|(is_)?args|query_string|arg_\\w+");
+            "scheme|(http_|proxy_)?host|proxy_port|slice_range|server_name|request_method|(request_|document_)?uri|(is_)?args|query_string|arg_\\w+");
 
     private final NginxRoute route;
     private final NginxState state;
@@ -66,7 +66,7 @@ final class NginxProxy {
         }
         String server = url.group(2);
         boolean tls = url.group(1) != null && url.group(1).endsWith("s");
-        Map<String, Object> upstream = NginxUpstreams.convert(scope.http(), server, tls ? 443 : 80);
+        Map<String, Object> upstream = NginxUpstreams.convert(scope.http(), server, tls ? 443 : 80, true);
         if (pass.name.equals("grpc_pass")) {
             upstream.put("protocol", "h2");
         }
@@ -175,6 +175,7 @@ final class NginxProxy {
             String name = header.taken().value();
             String template = state.expand(header.argument(1));
             if (name.equalsIgnoreCase("Host")
+                    || name.equalsIgnoreCase("Range") && template.equals("{?slice_range}")
                     || !isAutomatic(header) && template.equalsIgnoreCase("{request.header." + name + "}")) {
                 continue;
             }
@@ -264,6 +265,11 @@ final class NginxProxy {
         }
         scope.all("proxy_cache_valid")
                 .forEach(line -> line.differs("only responses with a lifetime of their own are stored"));
+        scope.all("proxy_ignore_headers").stream()
+                .filter(line -> !line.arguments.stream().allMatch(name -> name.matches("(?i)X-Accel-.*")))
+                .forEach(
+                        line -> line.differs(
+                                "Weir's cache follows Cache-Control, Expires and Vary, and stores no response with Set-Cookie"));
         scope.all("proxy_cache_use_stale")
                 .forEach(line -> line.differs("stale-if-error and stale-while-revalidate of the response decide"));
         Map<String, Object> names = map();

@@ -25,6 +25,7 @@ final class NginxState {
             "request_id", "{request.id}",
             "request_method", "{request.method}",
             "request_uri", "{request.uri}",
+            "content_type", "{request.header.content-type}",
             "args", "{request.query}",
             "query_string", "{request.query}");
 

@@ -44,14 +44,21 @@ final class NginxUpstreams {
     }
 
     /** The endpoints and balancing of an upstream block, or of a single address. */
-    static Map<String, Object> convert(Statement parent, String name, int port) {
+    static Map<String, Object> convert(Statement parent, String name, int port, boolean http) {
         Optional<Statement> found = block(parent, name);
         if (found.isEmpty()) {
             return map("endpoints", List.of(reachable(Draft.withPort(name, port))));
         }
         Statement block = found.get();
         Map<String, Map<String, Object>> endpoints = new LinkedHashMap<>();
+        EndpointLimits limits = new EndpointLimits("max_conns");
         for (Statement server : block.all("server")) {
+            String maxConns = NginxScope.option(server, "max_conns");
+            limits.add(server, maxConns, server.arguments.contains("backup"));
+            if (http && !maxConns.matches("0?")) {
+                server.differs(
+                        "max_conns counts over all nodes, and for each of the upstreams that this block becomes; further requests get 503");
+            }
             String address = reachable(Draft.withPort(server.taken().value(), 80));
             Map<String, Object> endpoint = map(
                     "address",
@@ -66,10 +73,14 @@ final class NginxUpstreams {
             }
             server.arguments.stream()
                     .skip(1)
-                    .filter(word -> !word.matches("weight=.*|down|backup|resolve"))
+                    .filter(word -> !word.matches("(weight|max_conns)=.*|down|backup|resolve"))
                     .forEach(word -> server.differs(word + " is left out"));
         }
-        Map<String, Object> upstream = map("endpoints", List.copyOf(endpoints.values()));
+        Map<String, Object> upstream = map(
+                "endpoints",
+                List.copyOf(endpoints.values()),
+                "limits",
+                http ? limits.ofRequests(0) : limits.ofConnections());
         block.all("least_conn", "random")
                 .forEach(method -> upstream.put(
                         "balance", method.taken().name.equals("random") ? "weighted-random" : "least-request"));

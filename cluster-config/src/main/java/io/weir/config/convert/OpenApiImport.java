@@ -41,6 +41,7 @@ final class OpenApiImport {
     private final Map<String, String> upstreams = new LinkedHashMap<>();
 
     private boolean guarded;
+    private boolean lacksBackend;
 
     OpenApiImport(Draft draft, Statement root, Path file, ImportOptions options) {
         this.draft = draft;
@@ -89,6 +90,8 @@ final class OpenApiImport {
             upstreams.forEach(this::preflights);
         }
         skipDocumentation(root);
+        draft.advise((security.advice() + (lacksBackend ? " Use --backend URL: the description names no backend." : ""))
+                .strip());
     }
 
     private static void skipDocumentation(Statement parent) {
@@ -101,7 +104,7 @@ final class OpenApiImport {
     }
 
     private void path(Statement path) {
-        path.child("parameters").takenWhole();
+        path.all("parameters", "servers").forEach(Statement::takenWhole);
         skipDocumentation(path);
         if (path.child("$ref").isPresent()) {
             Statement reference =
@@ -111,6 +114,7 @@ final class OpenApiImport {
                 reference.impossible(
                         "their security is unknown: bundle the description into one file; " + Draft.BLOCKED);
                 Draft.block(route);
+                security.lacksCredentials();
                 guarded = true;
             }
             draft.add("routes", path.name, path, route);
@@ -234,6 +238,7 @@ final class OpenApiImport {
             upstream.put("endpoints", List.of(Draft.withPort(origin.group(2), tls ? 443 : 80)));
             upstream.putAll(tls ? Map.of("tls", map()) : Map.of());
         } else {
+            lacksBackend = true;
             version.impossible("it names no backend: use --backend, or replace the endpoint 127.0.0.1:3000");
         }
         return draft.share(

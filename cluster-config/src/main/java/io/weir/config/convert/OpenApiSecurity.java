@@ -8,6 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,9 +17,17 @@ import java.util.stream.Stream;
 final class OpenApiSecurity {
     private static final String OR_BACKEND = "--backend-checks-credentials";
 
+    private static final Pattern DISCOVERY = Pattern.compile("(.*)/\\.well-known/openid-configuration");
+    private static final Pattern KEYCLOAK = Pattern.compile("(.*/realms/[^/]+)/protocol/openid-connect/(auth|token)");
+    private static final Pattern ISSUER =
+            Pattern.compile("(https://[\\w.-]+|http://(localhost|127\\.0\\.0\\.1))(:\\d+)?(/[\\w./~%-]*)?");
+
     private final Draft draft;
     private final Statement schemes;
     private final ImportOptions options;
+    private boolean lacksCredentials;
+    private boolean lacksIssuer;
+    private boolean lacksAudience;
 
     OpenApiSecurity(Draft draft, Statement root, ImportOptions options) {
         this.draft = draft;
@@ -25,6 +35,23 @@ final class OpenApiSecurity {
                 ? root.child("securityDefinitions")
                 : root.child("components").child("securitySchemes");
         this.options = options;
+    }
+
+    /** Notes that some operations are closed unless the backend checks their credentials. */
+    void lacksCredentials() {
+        lacksCredentials = true;
+    }
+
+    /** The options that the operations so far need; empty if there are none. */
+    String advice() {
+        String backend = "Use " + OR_BACKEND + " to leave authentication to the backend";
+        String tokens = lacksIssuer ? "--issuer URL and --audience TEXT" : lacksAudience ? "--audience TEXT" : "";
+        if (lacksCredentials || !tokens.isEmpty()) {
+            return backend
+                    + (tokens.isEmpty() ? "" : ", or " + tokens + " to check tokens in Weir")
+                    + ": without that, operations with security respond with 401 or 501.";
+        }
+        return "";
     }
 
     /** Returns false if no alternative could be converted. */
@@ -58,6 +85,7 @@ final class OpenApiSecurity {
         }
         if (alternatives.isEmpty()) {
             security.impossible(Draft.BLOCKED);
+            lacksCredentials();
             return false;
         }
         security.differs(
@@ -94,37 +122,81 @@ final class OpenApiSecurity {
                 // Swagger 2.0 has no other way to describe bearer tokens.
                 if (scheme.text("name", "").equalsIgnoreCase("Authorization")
                         && !options.issuer().isEmpty()) {
-                    return token(options.issuer(), security);
+                    return token(scheme, security);
                 }
+                lacksCredentials();
                 security.impossible(
                         "the keys of " + name + " are not in the file: add consumers, or use " + OR_BACKEND);
                 return map("api-key", map(scheme.text("in", "header"), scheme.text("name", "")));
             }
             case "basic" -> {
+                lacksCredentials();
                 security.impossible(
                         "the passwords of " + name + " are not in the file: add consumers, or use " + OR_BACKEND);
                 return map("basic", map("realm", "api"));
             }
             case "bearer", "oauth2", "openIdConnect" -> {
-                String issuer = options.issuer().isEmpty()
-                        ? scheme.text("openIdConnectUrl", "").replaceFirst("/\\.well-known/.*", "")
-                        : options.issuer();
-                if (!issuer.isEmpty()) {
-                    return token(issuer, security);
-                }
-                security.impossible(name + " names no issuer: use --issuer and --audience, or " + OR_BACKEND);
+                return token(scheme, security);
             }
-            default -> security.impossible(name + " is not imported: add a policy authenticate, or use " + OR_BACKEND);
+            default -> {
+                lacksCredentials();
+                security.impossible(name + " is not imported: add a policy authenticate, or use " + OR_BACKEND);
+                return map();
+            }
         }
-        return map();
     }
 
-    private Map<String, Object> token(String issuer, Statement security) {
-        if (options.audience().isEmpty()) {
-            security.impossible("the audience of tokens is not in the file: use --audience, or replace CHANGE-ME");
+    /** Empty if the issuer is not known. */
+    private Map<String, Object> token(Statement scheme, Statement security) {
+
+        Map<String, Object> jwt = options.issuer().isEmpty() ? issuer(scheme) : map("issuer", options.issuer());
+        if (jwt.isEmpty()) {
+            lacksIssuer = true;
+            security.impossible(scheme.name + " names no issuer: use --issuer and --audience, or " + OR_BACKEND);
+            return map();
         }
-        return map(
-                "jwt",
-                map("issuer", issuer, "audience", options.audience().isEmpty() ? "CHANGE-ME" : options.audience()));
+        List<String> audiences = amazon(scheme).texts("audience");
+        if (!options.audience().isEmpty()) {
+            jwt.put("audience", options.audience());
+        } else if (!audiences.isEmpty()) {
+            jwt.put("audience", audiences);
+        } else {
+            lacksAudience = true;
+            security.impossible("the audience of tokens is not in the file: use --audience, or replace CHANGE-ME");
+            jwt.put("audience", "CHANGE-ME");
+        }
+        return map("jwt", jwt);
+    }
+
+    /** The fields of a credential {@code jwt} for the issuer that the scheme names; empty if there is none. */
+    private static Map<String, Object> issuer(Statement scheme) {
+        String url = issuerUrl(scheme);
+        String discovery = scheme.text("openIdConnectUrl", "");
+        if (!ISSUER.matcher(url).matches()) {
+            return map();
+        }
+        // The URL of discovery does not show whether the issuer ends with a slash (OpenID Connect Discovery §4.1).
+        return discovery.equals(url + "/.well-known/openid-configuration")
+                ? map("issuer", List.of(url, url + "/"), "discovery", discovery)
+                : map("issuer", url);
+    }
+
+    private static String issuerUrl(Statement scheme) {
+        Stream<Matcher> endpoints = Stream.concat(Stream.of(scheme), scheme.child("flows").children.stream())
+                .flatMap(flow -> flow.all("tokenUrl", "authorizationUrl").stream())
+                .map(url -> KEYCLOAK.matcher(url.value()));
+        return amazon(scheme)
+                .text(
+                        "issuer",
+                        Stream.concat(Stream.of(DISCOVERY.matcher(scheme.text("openIdConnectUrl", ""))), endpoints)
+                                .filter(Matcher::matches)
+                                .map(url -> url.group(1))
+                                .findFirst()
+                                .orElse(""));
+    }
+
+    /** The extension of Amazon's API Gateway, which has issuer and audience. */
+    private static Statement amazon(Statement scheme) {
+        return scheme.child("x-amazon-apigateway-authorizer").child("jwtConfiguration");
     }
 }

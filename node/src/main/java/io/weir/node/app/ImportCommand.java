@@ -85,6 +85,9 @@ final class ImportCommand implements Callable<Integer> {
                             "there is no format '" + format + "' (expected openapi, nginx, kong or haproxy)"));
             Conversion result = Conversion.of(known, file, options(known));
             System.out.writeBytes(result.yaml().getBytes(StandardCharsets.UTF_8));
+            if (!result.advice().isEmpty()) {
+                System.err.println(result.advice());
+            }
             result.report().stream()
                     .filter(line -> !onlyBad
                             || line.verdict() == Conversion.Verdict.DIFFERENT

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends the same requests to the real nginx or HAProxy and to Weir with the imported configuration. */
@@ -113,6 +114,56 @@ class ImportComparisonTest {
         List<String> requests = List.of("GET /a HTTP/1.1\r\nHost: a.test\r\n\r\n");
         try (TestBackend one = backend("one")) {
             assertThat(compare(Format.NGINX, source.formatted(port, one.address()), port, requests))
+                    .isEmpty();
+        }
+        assertThat(blocked).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            textBlock =
+                    """
+            HAPROXY # http-request redirect location https://%[hdr(host),field(1,:)]:8443%[capture.req.uri] code 301
+            HAPROXY # http-request redirect location https://%[req.hdr(Host),regsub(:\\d+$,,)]%[pathq]
+            HAPROXY # http-request redirect location https://%[base]
+            HAPROXY # http-request set-var(txn.h) hdr(host),host_only; http-request redirect prefix https://%[var(txn.h)]
+            HAPROXY # http-request redirect prefix https://%[hdr(host),regsub(^www\\.,,i)] code 301
+            HAPROXY # http-request redirect prefix https://%[hdr(host),regsub(^www\\.,,i)] if { hdr_beg(host) -i www. }
+            HAPROXY # http-request redirect location %[path,regsub(^/old,/new)]
+            HAPROXY # http-request redirect location https://b.test%[url,regsub(^/old/,/,)] if { path_beg /old/ }
+            HAPROXY # http-request redirect location /b if { base_beg www.a.test/old/ }
+            HAPROXY # redirect location /b set-cookie seen=1
+            HAPROXY # redirect prefix https://b.test clear-cookie sid=
+            NGINX # if ($ssl_protocol = "") { return 301 https://$host$request_uri; }
+            NGINX # location / { if ($is_args) { return 403; } PASS }
+            NGINX # location / { if ($content_type !~ ^text/) { return 415; } PASS }
+            NGINX # location / { if ($request_filename ~* \\.(css|js)$) { return 403; } PASS }
+            NGINX # location / { if ($request_uri ~ "^/old/(.*)$") { return 301 https://b.test/$1; } PASS }
+            NGINX # location /old/ { if ($request_uri ~* "/old/(.*)") { proxy_pass http://ONE/new/$1; } }
+            NGINX # location / { proxy_set_header X-Test a; if (!-f $request_filename) { PASS break; } }
+            NGINX # location / { if (!-e $request_filename) { rewrite ^(.*)$ /a.css last; } }
+            """)
+    void usualRulesGiveTheSameResponses(Format format, String rules) throws Exception {
+        int port = Ports.lasting(1).get(0);
+        Path root = Files.createDirectory(folder.resolve("root"));
+        Files.writeString(root.resolve("a.css"), "file=a.css");
+        List<String> requests = Stream.of(
+                        "/old/a?b=1 HTTP/1.1\r\nHost: www.a.test",
+                        "/old/a/b HTTP/1.1\r\nHost: a.test:81\r\nContent-Type: text/plain",
+                        "/a.css HTTP/1.1\r\nHost: www.a.test")
+                .map(request -> "GET " + request + "\r\n\r\n")
+                .toList();
+        try (TestBackend one = backend("one")) {
+            String source = format == Format.NGINX
+                    ? "server { listen 127.0.0.1:" + port + "; root " + root + "; " + rules + " }"
+                    : ("listen web; mode http; bind 127.0.0.1:" + port + "; " + rules + "; server a ONE\n")
+                            .replace(';', '\n');
+            assertThat(compare(
+                            format,
+                            source.replace("PASS", "proxy_pass http://ONE;").replace("ONE", one.address()),
+                            port,
+                            requests))
                     .isEmpty();
         }
         assertThat(blocked).isZero();
@@ -218,6 +269,7 @@ class ImportComparisonTest {
             Map<String, String> parts = new TreeMap<>(Map.of("status", String.valueOf(response.status())));
             // nginx makes a path absolute, with the port that it listens on.
             response.field("Location").ifPresent(url -> parts.put("location", url.replaceFirst("^http://[^/]+", "")));
+            response.field("Set-Cookie").ifPresent(cookie -> parts.put("cookie", cookie));
             if (response.status() == 200) {
                 response.body()
                         .lines()

@@ -167,6 +167,63 @@ class ImportCredentialsTest {
         }
     }
 
+    private Conversion secured(String scheme, ImportOptions options) throws IOException {
+        return convert(
+                Format.OPENAPI,
+                "--- {openapi: 3.0.3, servers: [{url: 'http://" + backend.address()
+                        + "'}], security: [{s: []}], paths: {/a: {get: {}}}," + " components: {securitySchemes: {s: "
+                        + scheme + "}}}",
+                options);
+    }
+
+    @Test
+    void theIssuerComesFromTheUrlOfDiscovery() throws IOException {
+        try (TestIssuer issuer = TestIssuer.start();
+                TestIssuer other = TestIssuer.start();
+                TestGateway gateway = start(local(secured(
+                        "{type: openIdConnect, openIdConnectUrl: '" + issuer.issuer() + TestIssuer.DISCOVERY + "'}",
+                        openApi("", false))));
+                WireClient client = new WireClient(gateway.address("public"))) {
+            assertThat(client.get("/a", bearer(issuer.token("ann", "files"))).status())
+                    .isEqualTo(200);
+            assertThat(client.get("/a", bearer(issuer.token("ann", "mail"))).status())
+                    .isEqualTo(401);
+            assertThat(client.get("/a", bearer(other.token("ann", "files"))).status())
+                    .isEqualTo(401);
+            assertThat(client.get("/a", "").status()).isEqualTo(401);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            {type: apiKey, in: header, name: K} | false | --backend-checks-credentials
+            {type: http, scheme: basic} | false | --backend-checks-credentials
+            {type: mutualTLS} | false | --backend-checks-credentials
+            {type: http, scheme: bearer} | false | --backend-checks-credentials --issuer --audience
+            {type: openIdConnect, openIdConnectUrl: /.well-known/openid-configuration} | false | --backend-checks-credentials --issuer --audience
+            {type: openIdConnect, openIdConnectUrl: "https://accounts.google.com/.well-known/openid-configuration"} | false | --backend-checks-credentials --audience
+            {type: openIdConnect, openIdConnectUrl: "https://id.test/.well-known/openid-configuration"} | false | --backend-checks-credentials --audience
+            {type: oauth2, flows: {password: {tokenUrl: "https://id.test/realms/a/protocol/openid-connect/token"}}} | false | --backend-checks-credentials --audience
+            {type: oauth2, x-amazon-apigateway-authorizer: {jwtConfiguration: {issuer: "https://id.test", audience: [a]}}} | true | ''
+            """)
+    void theAdviceNamesTheOptionsThatASchemeNeeds(String scheme, boolean works, String options) throws IOException {
+        Conversion result = secured(scheme, ImportOptions.NONE);
+        assertThat(result.outcome(List.of()).equals("The site will work.")).isEqualTo(works);
+        assertThat(Stream.of(result.advice().split(" ", -1))
+                        .filter(word -> word.startsWith("--"))
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(options);
+    }
+
+    @Test
+    void theAdviceNamesTheOptionForKeysInVariables() throws IOException {
+        String source = "{_format_version: '3.0', consumers: [{username: a, keyauth_credentials: [{key: $A_KEY}]}]}";
+        assertThat(convert(Format.KONG, source, ImportOptions.NONE).advice()).contains("--env");
+    }
+
     @Test
     void credentialsAreLeftToTheBackendOnlyOnRequest() throws IOException {
         assertThat(convert(Format.OPENAPI, API, openApi("", false)).blocked()).isEqualTo(4);

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -357,6 +358,97 @@ class ImportTest {
         assertThat(words(result.yaml())).contains(words(fields), "tcp: to: db");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            bind ::1:80 | '[::1]:80'
+            bind tcp4@:80,ipv6@:81 | 0.0.0.0:80 0.0.0.0:81
+            bind 127.0.0.1:80-82 | 127.0.0.1:80 127.0.0.1:81 127.0.0.1:82
+            bind :80; bind :::80 v6only | 0.0.0.0:80
+            bind *:443 ssl crt a.pem; bind quic4@:443 ssl crt a.pem alpn h3 | 0.0.0.0:443
+            bind :$PORT | 0.0.0.0:81
+            frontend old *:80; mode http | 0.0.0.0:80
+            bind :$UNSET | ''
+            bind :1-1000 | ''
+            bind abns@web | ''
+            bind unix@/run/web.sock | ''
+            """)
+    void haproxyBindsBecomeListeners(String lines, String addresses) throws IOException {
+        Conversion result = Conversion.of(
+                Format.HAPROXY,
+                Files.writeString(folder.resolve("source"), ("frontend web; mode http; " + lines).replace(';', '\n')),
+                new ImportOptions(new EnvironmentText(Map.of("PORT", "81"))::fillKnown, "", "", "", false));
+        assertThat(Pattern.compile("address: '?([^\\s',}]+)")
+                        .matcher(result.yaml())
+                        .results()
+                        .map(found -> found.group(1))
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(addresses);
+        assertThat(result.outcome(List.of())).endsWith(addresses.isEmpty() ? "a listener is left out." : "will work.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            a.pem | '' | true
+            a.pem [alpn h2] a.test | '' | true
+            a.pem a.test | strict-sni | false
+            a.pem [verify required ca-file ca.pem] | '' | false
+            """)
+    void aListOfCertificatesIsReadUnlessItRestrictsClients(String entry, String option, boolean read)
+            throws IOException {
+        Path list = Files.writeString(folder.resolve("list"), "# sites\n" + entry + "\n");
+        String yaml = haproxy(
+                        "server a 10.0.0.1:1; frontend web; mode http; bind :443 ssl crt-list " + list + " " + option)
+                .yaml();
+        assertThat(List.of(yaml.contains(":443"), yaml.contains("file:a.pem"))).containsOnly(read);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            HAPROXY | mode http; timeout queue 30s; default-server maxconn 8 maxqueue 5; server a a:1; server b b:1 | endpoint-concurrency: 8 queue: 10 wait: 30s
+            HAPROXY | mode http; timeout connect 50; server a a:1 maxconn 4; server b b:1 maxconn 9 | endpoint-concurrency: 4 queue: 1000000 wait: 100ms
+            HAPROXY | mode http; server a a:1 maxconn 4; server b b:1 maxconn 1 backup | endpoint-concurrency: 4 queue: 1000000 wait: 1d
+            HAPROXY | mode http; server a a:1 maxconn 4 | endpoint-concurrency: 4 queue: 1000000 wait: 1d
+            HAPROXY | mode http; timeout queue 30s; server a a:1 maxconn 0 | ''
+            HAPROXY | timeout queue 30s; server a a:1 maxconn 4 | connections: 4
+            NGINX | upstream u { server a:1 max_conns=4; } server { location / { proxy_pass http://u; } } | endpoint-concurrency: 4 queue: 0
+            NGINX | stream { upstream u { server a:1 max_conns=4; } server { listen 81; proxy_pass u; } } | connections: 4
+            """)
+    void limitsOfServersApplyToEachEndpoint(Format format, String lines, String limits) throws IOException {
+        Conversion result = format == Format.HAPROXY ? haproxy(lines) : convert(format, lines);
+        assertThat(result.outcome(List.of())).as("%s", result.report()).isEqualTo("The site will work.");
+        assertThat(words(result.yaml())).contains(limits);
+        assertThat(result.yaml().contains("limits:")).isEqualTo(!limits.isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            proxy_set_header X-Original-URI $request_uri; | true
+            proxy_set_header X-Role guest; | false
+            proxy_pass_request_headers off; | false
+            """)
+    void theAuthServerGetsAllHeadersUnlessNginxReplacesOne(String line, boolean all) throws IOException {
+        Conversion result = convert(
+                Format.NGINX,
+                "server { location / { auth_request /a; auth_request_set $c $upstream_http_set_cookie; add_header Set-Cookie $c;"
+                        + " proxy_pass http://app; } location = /a { internal; proxy_pass http://auth; " + line
+                        + " } }");
+        assertThat(result.outcome(List.of())).as("%s", result.report()).isEqualTo("The site will work.");
+        assertThat(words(result.yaml())).contains("client-response-headers: [Set-Cookie]");
+        assertThat(words(result.yaml()).contains("copy-request-headers: ['*']")).isEqualTo(all);
+    }
+
     /** Without the layout, which depends on the nesting. */
     private static String words(String yaml) {
         return yaml.replaceAll("[\\s{},]+", " ").strip();
@@ -459,6 +551,8 @@ class ImportTest {
                 "HAPROXY # http-request set-src hdr(X-A); http-request deny if { src 10.0.0.1 }; default_backend app # /",
                 "HAPROXY # http-request return status 200; tcp-request connection reject if { src 127.0.0.1 } # /",
                 "HAPROXY # .if defined(A); http-request deny; .endif; default_backend app # /",
+                "NGINX # root /; location / { deny all; if (!-f $request_filename) { PASS } } # /a",
+                "NGINX # root /; deny all; location / { if (!-f $request_filename) { PASS } } # /a",
                 "NGINX # location / { if (-f /a) { return 403; } PASS } # /",
                 "NGINX # location / { allow 10.0.0.1; deny 127.0.0.0/8; allow all; PASS } # /",
                 "HAPROXY # http-request deny if { src office.test }; default_backend app # /",
