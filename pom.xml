@@ -15,6 +15,7 @@
     <module>policies</module>
     <module>cli</module>
     <module>kubernetes</module>
+    <module>importers</module>
     <module>node</module>
   </modules>
 

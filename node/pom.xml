@@ -21,6 +21,7 @@
     <dependency><groupId>io.weir</groupId><artifactId>weir-policy-transform</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-policy-validate</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-cli</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-importers</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-kubernetes</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary}</artifactId></dependency>

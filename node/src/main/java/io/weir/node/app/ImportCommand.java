@@ -1,8 +1,8 @@
 package io.weir.node.app;
 
 import io.weir.cli.EnvironmentText;
-import io.weir.config.convert.Conversion;
-import io.weir.config.convert.ImportOptions;
+import io.weir.importers.Conversion;
+import io.weir.importers.ImportOptions;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
 import java.io.IOException;

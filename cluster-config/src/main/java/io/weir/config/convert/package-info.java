@@ -1,5 +1,0 @@
-/** Converts configurations of other gateways, and OpenAPI descriptions, into those of Weir (docs/import.md). */
-@NullMarked
-package io.weir.config.convert;
-
-import org.jspecify.annotations.NullMarked;

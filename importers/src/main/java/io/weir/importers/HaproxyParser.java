@@ -1,0 +1,122 @@
+package io.weir.importers;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads HAProxy's syntax. Keywords of two words, such as {@code option httpchk}, become one name. */
+final class HaproxyParser {
+    /** Stands for a conditional block that cannot be decided, and has its lines. */
+    static final String UNDECIDED = ".if";
+
+    private static final Pattern WORD =
+            Pattern.compile("#.*|\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*)'|((?:\\\\.|[^\\s#])++)");
+    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z_]\\w*)");
+    private static final Pattern SECTION = Pattern.compile(
+            "global|defaults|frontend|backend|listen|resolvers|userlist|peers|cache|mailers|program|ring|http-errors|crt-store|log-forward|fcgi-app");
+    private static final Set<String> TWO_WORDS = Set.of(
+            "option", "timeout", "http-request", "http-response", "http-after-response", "http-check", "tcp-request");
+
+    private final Statement root;
+
+    /** For each open {@code .if}: what becomes of its lines. */
+    private final List<Branch> open = new ArrayList<>();
+
+    private final HaproxyPredicate predicates;
+
+    /** @param done whether this branch or an earlier one of its block holds */
+    private record Branch(Statement start, boolean decided, boolean skipped, boolean done) {}
+
+    private HaproxyParser(String file, HaproxyPredicate predicates) {
+        this.predicates = predicates;
+        root = new Statement(file + ":1", List.of(""));
+    }
+
+    static Statement parse(Path file, ImportOptions options) throws IOException {
+        String text = options.read(file);
+        HaproxyParser parser =
+                new HaproxyParser(file.toString(), new HaproxyPredicate(name -> options.variable(name, file)));
+        int number = 0;
+        for (String line : text.split("\n", -1)) {
+            String place = file + ":" + ++number;
+            List<String> words = WORD.matcher(line)
+                    .results()
+                    .flatMap(word -> Stream.of(word.group(1), word.group(2), word.group(3)))
+                    .filter(Objects::nonNull)
+                    .map(word -> word.replaceAll("\\\\([ #\"\\\\])", "$1"))
+                    .collect(Collectors.toCollection(ArrayList::new));
+            int keyword = !words.isEmpty() && words.get(0).equals("no") ? 1 : 0;
+            if (words.size() > keyword + 1 && TWO_WORDS.contains(words.get(keyword))) {
+                words.set(keyword, words.get(keyword) + " " + words.remove(keyword + 1));
+            }
+            if (!words.isEmpty() && words.get(0).matches("bind|server")) {
+                words.replaceAll(word -> VARIABLE.matcher(word)
+                        .replaceAll(found -> Matcher.quoteReplacement(
+                                options.variable(found.group(1), file).orElse(found.group()))));
+            }
+            if (!words.isEmpty()) {
+                parser.add(new Statement(place, words));
+            }
+            // Before HAProxy 1.6, an address could follow the name.
+            if (words.size() == 3
+                    && words.get(0).matches("frontend|listen")
+                    && words.get(2).contains(":")) {
+                parser.add(new Statement(place, List.of("bind", words.get(2))));
+            }
+        }
+        if (!parser.open.isEmpty()) {
+            throw new IOException(parser.open.get(0).start.place + ": is not closed (expected .endif)");
+        }
+        return parser.root;
+    }
+
+    private void add(Statement line) throws IOException {
+        if (line.name.matches("\\.(elif|else|endif)")) {
+            if (open.isEmpty()) {
+                throw new IOException(line.place + ": has no .if before it");
+            }
+            Branch last = open.remove(open.size() - 1);
+            if (line.name.equals(".elif") && last.decided && !last.done) {
+                add(new Statement(
+                        line.place,
+                        Stream.concat(Stream.of(UNDECIDED), line.arguments.stream())
+                                .toList()));
+            } else if (!line.name.equals(".endif")) {
+                open.add(new Branch(last.start, last.decided, last.done, last.decided));
+            }
+            return;
+        }
+        Optional<Branch> closed = open.stream()
+                .filter(branch -> branch.skipped || !branch.decided)
+                .findFirst();
+        boolean opens = SECTION.matcher(line.name).matches();
+        if (line.name.equals(UNDECIDED)) {
+            Optional<Boolean> holds = predicates.decide(line.takenWhole());
+            open.add(new Branch(line, holds.isPresent(), !holds.orElse(true), holds.orElse(false)));
+        }
+        if (closed.isPresent()) {
+            closed.filter(branch -> !branch.decided && !line.name.startsWith("."))
+                    .ifPresent(branch -> {
+                        branch.start.children.add(line);
+                        branch.start.impossible(
+                                "its condition is not known (--env reads variables), so its lines are left out"
+                                        + (line.name.equals("bind") ? "; " + Draft.NO_LISTENER : ""));
+                    });
+        } else if (opens || root.children.isEmpty() && line.name.startsWith(".")) {
+            root.children.add(line);
+        } else if (root.children.isEmpty()) {
+            throw new IOException(
+                    line.place + ": is outside a section (expected global, defaults, frontend, backend or listen)");
+        } else {
+            root.children.get(root.children.size() - 1).children.add(line);
+        }
+    }
+}

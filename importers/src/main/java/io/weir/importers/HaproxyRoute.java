@@ -1,0 +1,216 @@
+package io.weir.importers;
+
+import static io.weir.importers.Draft.map;
+import static io.weir.importers.HaproxyImport.after;
+
+import io.weir.importers.RouteList.Leaf;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Builds the routes for requests that have passed HAProxy's rules, with what it does to their responses. */
+final class HaproxyRoute {
+    private static final Pattern EDIT = Pattern.compile("http-(?:after-)?response (set|add|del)-header|rspadd");
+
+    private final Draft draft;
+    private final HaproxyImport file;
+    private final Statement frontend;
+    private final Statement backend;
+
+    HaproxyRoute(Draft draft, HaproxyImport file, Statement frontend, Statement backend) {
+        this.draft = draft;
+        this.file = file;
+        this.frontend = frontend;
+        this.backend = backend;
+    }
+
+    /** Those of the backend come first, as for responses. */
+    private List<Statement> lines(String names) {
+        return Stream.of(backend, frontend)
+                .flatMap(section -> file.lines(section).stream())
+                .distinct()
+                .filter(line -> line.name.matches(names))
+                .toList();
+    }
+
+    List<Leaf> respond(HaproxyState state, Map<String, Object> action, Statement origin) {
+        return responses(state, lines("http-after-response (set|add|del)-header"), List.of(), (known, edits) -> {
+            Map<String, Object> route = map("policies", List.copyOf(known.policies));
+            action.forEach((field, value) ->
+                    route.put(field, value instanceof Map<?, ?> inner ? new LinkedHashMap<>(inner) : value));
+            responseHeaders(edits, route);
+            return new Leaf(known.requests, route, origin);
+        });
+    }
+
+    List<Leaf> forward(HaproxyState state) {
+        Optional<String> upstream = file.upstream(backend, true);
+        if (upstream.isEmpty()) {
+            Map<String, Object> route = map();
+            Draft.block(route);
+            return List.of(new Leaf(state.requests, route, backend));
+        }
+        List<Statement> edits = lines(EDIT.pattern()).stream()
+                .sorted(Comparator.comparing(line -> line.name.contains("after")))
+                .toList();
+        return responses(
+                state,
+                edits,
+                List.of(),
+                (known, applied) -> forward(known.copy(known.requests), upstream.get(), applied));
+    }
+
+    private interface Builder {
+        Leaf build(HaproxyState state, List<Statement> edits);
+    }
+
+    /** Of the request, only the connection is still known to rules for responses. */
+    private List<Leaf> responses(HaproxyState state, List<Statement> edits, List<Statement> applied, Builder builder) {
+        if (edits.isEmpty()) {
+            return List.of(builder.build(state, applied));
+        }
+        Statement edit = edits.get(0).taken();
+        List<Statement> later = edits.subList(1, edits.size());
+        Condition condition = HaproxyCondition.of(edit, backend.children.contains(edit) ? backend : frontend, state);
+        boolean known = condition.isExact()
+                && condition.alternatives().stream()
+                        .flatMap(one -> one.terms().stream())
+                        .allMatch(term -> term.test().subject().equals(RequestTest.LISTENERS));
+        if (!known || edit.argument(1).contains("%") || edit.arguments.contains("-m")) {
+            edit.impossible("it depends on the response, or has a variable");
+            return responses(state, later, applied, builder);
+        }
+        return state.requests
+                .split(condition)
+                .map(
+                        matched -> responses(
+                                state.copy(matched),
+                                later,
+                                Stream.concat(applied.stream(), Stream.of(edit)).toList(),
+                                builder),
+                        others -> responses(state.copy(others), later, applied, builder));
+    }
+
+    private static void responseHeaders(List<Statement> edits, Map<String, Object> route) {
+        Map<String, String> set = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Map<String, String> added = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (Statement edit : edits) {
+            boolean old = edit.name.equals("rspadd");
+            String name = edit.value().replaceFirst(":.*", "");
+            String value = old
+                    ? edit.value().replaceFirst("[^:]*: *", "")
+                    : edit.name.contains("del-") ? "" : edit.argument(1);
+            if (name.matches("(?i)Connection|Keep-Alive|Date|Alt-Svc|X-Request-Id")) {
+                edit.notNeeded("Weir sets this header itself");
+            } else if (old || edit.name.contains("add-")) {
+                added.merge(name, value, (first, second) -> first + ", " + second);
+            } else {
+                added.remove(name);
+                set.put(name, value);
+            }
+        }
+        write(set, added, route, "response-headers", map());
+    }
+
+    /** Edits with variables go into the policy. */
+    private static void write(
+            Map<String, String> set,
+            Map<String, String> added,
+            Map<String, Object> route,
+            String field,
+            Map<String, Object> rewrite) {
+        Map.of("set", set, "add", added).entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(edits -> edits.getValue().forEach((name, value) -> {
+                    if (value.contains("{") && field.startsWith("request")) {
+                        Draft.nested(rewrite, "request.headers." + edits.getKey())
+                                .put(name, value);
+                    } else if (!value.isEmpty()) {
+                        Draft.nested(route, field + "." + edits.getKey()).put(name, value);
+                    }
+                }));
+        List<String> removed =
+                set.keySet().stream().filter(name -> "".equals(set.get(name))).toList();
+        if (!removed.isEmpty()) {
+            Draft.set(route, field + ".remove", removed);
+        }
+    }
+
+    private Leaf forward(HaproxyState state, String upstream, List<Statement> edits) {
+        Map<String, Object> fields = map("to", upstream);
+        Map<String, Object> rewrite = map();
+        Optional<Requests> requests = state.path.apply(state.requests, fields, rewrite);
+        if (requests.isEmpty()) {
+            return Leaf.blocked(state.requests, backend, "routes cannot build its path");
+        }
+        String host = Objects.requireNonNullElse(state.set.remove("Host"), "");
+        fields.putAll(map("host", host.contains("{") ? "" : host));
+        if (!state.path.isUnchanged() || fields.containsKey("host")) {
+            fields.put("redirects", "keep");
+        }
+        for (Statement option : lines("option forwardfor")) {
+            if (option.arguments.contains("header")) {
+                state.set.put(after(option.taken().arguments, "header"), "{client.address}");
+            }
+        }
+        write(state.set, state.added, fields, "request-headers", rewrite);
+        responseHeaders(edits, fields);
+        if (!rewrite.isEmpty()) {
+            state.policies.add(draft.policy("rewrite", backend, rewrite));
+        }
+        addPolicies(state.policies);
+        Map<String, Object> route =
+                map("policies", state.policies.stream().distinct().toList());
+        route.putAll(fields);
+        return new Leaf(requests.get(), route, backend);
+    }
+
+    private void addPolicies(List<String> policies) {
+        List<Statement> compression = lines("compression");
+        compression.forEach(line -> line.differs("all usual text types are compressed, with gzip"));
+        compression.stream()
+                .filter(line -> line.value().startsWith("algo"))
+                .findFirst()
+                .ifPresent(line -> policies.add(draft.policy("compress", line, map("encodings", List.of("gzip")))));
+        List<Statement> cache = lines("http-request cache-use|http-response cache-store");
+        if (cache.size() == 2 && cache.stream().allMatch(line -> line.arguments.size() == 1)) {
+            cache.forEach(
+                    line -> line.differs("64 MiB of memory; only responses with a lifetime of their own are stored"));
+            policies.add(draft.policy("cache", cache.get(0), map("heuristic", 0)));
+        }
+        Map<String, Object> pages = map();
+        lines("errorfile").forEach(line -> page(line).ifPresent(page -> pages.putIfAbsent(line.value(), page)));
+        if (!pages.isEmpty()) {
+            policies.add(draft.policy("errors", backend, map("pages", List.copyOf(pages.values()))));
+        }
+    }
+
+    /** The file is a whole response. */
+    private static Optional<Map<String, Object>> page(Statement line) {
+        if (line.argument(1).matches(".*/errors/\\d{3}\\.http")) {
+            line.notNeeded("Weir has its own errors in place of those that come with HAProxy");
+            return Optional.empty();
+        }
+        try {
+            String[] parts = Conversion.read(Path.of(line.argument(1))).split("\n\n", 2);
+            line.differs("only its body is used, and clients that ask for JSON get Weir's own error");
+            // Weir reports a server that cannot be reached with 502.
+            return Optional.of(map(
+                    "status",
+                    line.value().equals("503") ? List.of(502, 503) : Draft.number(line.value()),
+                    "body",
+                    parts[parts.length - 1]));
+        } catch (IOException e) {
+            line.differs(line.argument(1) + " cannot be read here, so clients get Weir's own error");
+            return Optional.empty();
+        }
+    }
+}

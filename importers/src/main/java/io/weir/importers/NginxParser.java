@@ -1,0 +1,158 @@
+package io.weir.importers;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads nginx's syntax, with the files that it includes. */
+final class NginxParser {
+    /** An include that could not be read; it may have held access rules. */
+    static final String MISSING = "include";
+
+    private static final Pattern TOKEN = Pattern.compile(
+            "\\s+|#[^\n]*|([{};])|\"((?:[^\"\\\\]++|\\\\.)*+)\"|'((?:[^'\\\\]++|\\\\.)*+)'|((?![\"'])(?:\\$\\{\\w+}|\\\\.|[^\\s{;])++)",
+            Pattern.DOTALL);
+
+    /** The file proxy_params, which comes with nginx on Debian. */
+    private static final List<String> DEBIAN_HEADERS = List.of(
+            "Host $http_host",
+            "X-Real-IP $remote_addr",
+            "X-Forwarded-For $proxy_add_x_forwarded_for",
+            "X-Forwarded-Proto $scheme");
+
+    private final Path file;
+    private final Path main;
+    private final BinaryOperator<String> fill;
+    private final Matcher token;
+    private int line = 1;
+
+    private NginxParser(Path file, Path main, BinaryOperator<String> fill) throws IOException {
+        this.fill = fill;
+        this.file = file;
+        this.main = main;
+        token = TOKEN.matcher(fill.apply(Conversion.read(file), file.toString()));
+    }
+
+    static Statement parse(Path file, BinaryOperator<String> fill) throws IOException {
+        Statement root = new Statement(file + ":1", List.of(""));
+        new NginxParser(file, file, fill).block(root, false, 0);
+        return root;
+    }
+
+    private void block(Statement parent, boolean braced, int depth) throws IOException {
+        if (depth > Statement.MAX_DEPTH) {
+            throw mistake("is nested too deeply, or includes itself");
+        }
+        List<String> words = new ArrayList<>();
+        int start = line;
+        while (token.regionStart() < token.regionEnd()) {
+            if (!token.lookingAt()) {
+                throw mistake("has a quote that is not closed");
+            }
+            String sign = token.group(1);
+            start = words.isEmpty() ? line : start;
+            Stream.of(token.group(2), token.group(3), token.group(4))
+                    .filter(Objects::nonNull)
+                    .forEach(word -> words.add(unescaped(word)));
+            line += (int)
+                    token.group().chars().filter(character -> character == '\n').count();
+            token.region(token.end(), token.regionEnd());
+            if (sign == null) {
+                continue;
+            }
+            if (sign.equals("}") && braced && words.isEmpty()) {
+                return;
+            }
+            if (sign.equals("}") || words.isEmpty()) {
+                throw mistake("has an unexpected " + sign + " (expected a directive that ends with ;)");
+            }
+            add(parent, new Statement(file + ":" + start, words), sign.equals("{"), depth);
+            words.clear();
+        }
+        if (braced || !words.isEmpty()) {
+            throw mistake("ends too early (expected " + (words.isEmpty() ? "}" : ";") + ")");
+        }
+    }
+
+    private void add(Statement parent, Statement statement, boolean opens, int depth) throws IOException {
+        if (statement.name.equals(MISSING)) {
+            include(parent, statement, depth);
+            return;
+        }
+        parent.children.add(statement);
+        if (opens && statement.name.endsWith("_lua_block")) {
+            skipCode();
+        } else if (opens) {
+            block(statement, true, depth + 1);
+        }
+    }
+
+    private void skipCode() {
+        token.usePattern(Pattern.compile("[{}\n]"));
+        int end = token.regionStart();
+        for (int open = 1; open > 0 && token.find(); end = token.end()) {
+            switch (token.group()) {
+                case "{" -> open++;
+                case "}" -> open--;
+                default -> line++;
+            }
+        }
+        token.usePattern(TOKEN).region(end, token.regionEnd());
+    }
+
+    private static String unescaped(String word) {
+        return Pattern.compile("\\\\([\"'\\\\nrt])")
+                .matcher(word)
+                .replaceAll(found -> Matcher.quoteReplacement(found.group().translateEscapes()));
+    }
+
+    /** A copy of /etc/nginx is read in place of the original. */
+    private void include(Statement parent, Statement include, int depth) throws IOException {
+        String relative = include.value().replaceFirst("^/etc/nginx/", "");
+        Path pattern = main.resolveSibling(relative);
+        Path own = main.toAbsolutePath().resolveSibling("");
+        if (!Files.exists(pattern) && own.toString().matches(".*/(sites-\\w+|conf\\.d|http\\.d)")) {
+            pattern = own.resolveSibling(relative); // the file of one site, below nginx's folder
+        }
+        String name = String.valueOf(pattern.getFileName());
+        List<Path> found = new ArrayList<>();
+        Path folder = Objects.requireNonNullElse(pattern.getParent(), Path.of(""));
+        if (Files.isDirectory(folder)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, name)) {
+                files.forEach(found::add);
+            }
+            // As in glob(3), wildcards do not match a leading dot.
+            found.removeIf(one ->
+                    !name.startsWith(".") && String.valueOf(one.getFileName()).startsWith("."));
+        }
+        Collections.sort(found);
+        for (Path one : found) {
+            new NginxParser(one, main, fill).block(parent, false, depth + 1);
+        }
+        if (found.isEmpty() && name.equals("proxy_params")) {
+            DEBIAN_HEADERS.forEach(header -> parent.children.add(
+                    new Statement(include.place, List.of(("proxy_set_header " + header).split(" ", -1)))));
+            return;
+        }
+        boolean harmless =
+                name.matches("mime\\.types|options-ssl-nginx\\.conf|(fastcgi|uwsgi|scgi)_params|fastcgi\\.conf")
+                        || name.contains("*") && Files.isDirectory(folder);
+        if (found.isEmpty() && !harmless) {
+            parent.children.add(include);
+            include.impossible(pattern + " does not exist");
+        }
+    }
+
+    private IOException mistake(String text) {
+        return new IOException(file + ":" + line + ": " + text);
+    }
+}

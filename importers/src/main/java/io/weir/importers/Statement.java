@@ -1,0 +1,202 @@
+package io.weir.importers;
+
+import io.weir.importers.Conversion.Verdict;
+import io.weir.config.parse.ConfigText;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+
+/** A directive or YAML entry of the source, with what became of it. One that nobody has looked at is reported as not possible. */
+final class Statement {
+    static final int MAX_DEPTH = 100;
+
+    final String place;
+    final String name;
+    final List<String> arguments;
+    final List<Statement> children = new ArrayList<>();
+    private final Set<String> reasons = new LinkedHashSet<>();
+    private @Nullable Verdict verdict;
+
+    /** Whether the verdict also stands for the children. */
+    private boolean whole;
+
+    Statement(String place, List<String> words) {
+        this.place = place;
+        this.name = words.get(0);
+        this.arguments = List.copyOf(words.subList(1, words.size()));
+    }
+
+    /** Empty if there is none. */
+    String argument(int index) {
+        return index >= 0 && index < arguments.size() ? arguments.get(index) : "";
+    }
+
+    String value() {
+        return argument(0);
+    }
+
+    boolean isPresent() {
+        return !arguments.isEmpty() || !children.isEmpty();
+    }
+
+    List<Statement> all(String... names) {
+        return children.stream()
+                .filter(child -> List.of(names).contains(child.name))
+                .toList();
+    }
+
+    /** The last child of that name, or an empty statement. */
+    Statement child(String wanted) {
+        return all(wanted).stream()
+                .reduce((first, last) -> last)
+                .orElseGet(() -> new Statement(place, List.of(wanted)));
+    }
+
+    /** Takes a child's value. */
+    String text(String field, String otherwise) {
+        String value = child(field).taken().value();
+        return value.isEmpty() ? otherwise : value;
+    }
+
+    /** Takes a child's list. */
+    List<Statement> items(String field) {
+        List<Statement> items = child(field).taken().children;
+        items.forEach(Statement::taken);
+        return items;
+    }
+
+    List<String> texts(String field) {
+        Statement list = child(field).takenWhole();
+        return list.children.isEmpty()
+                ? list.arguments
+                : list.children.stream().map(Statement::value).toList();
+    }
+
+    Statement taken() {
+        verdict = verdict == null ? Verdict.TAKEN : verdict;
+        return this;
+    }
+
+    Statement takenWhole() {
+        whole = true;
+        return taken();
+    }
+
+    Statement differs(String how) {
+        if (verdict == Verdict.NOT_NEEDED) {
+            reasons.clear();
+        }
+        verdict = verdict == Verdict.NOT_POSSIBLE ? verdict : Verdict.DIFFERENT;
+        reasons.add(how);
+        return this;
+    }
+
+    /** Call for a request header with a fixed value. */
+    void setsHeader(String header) {
+        if (ConfigText.suggestsCredential(header)) {
+            differs("its value is now in the configuration, and in its history");
+        }
+    }
+
+    /** For what Weir does by itself, sets elsewhere, or what has no effect. A difference or a loss that is also noted wins. */
+    void notNeeded(String why) {
+        if (verdict == null || verdict == Verdict.TAKEN) {
+            verdict = Verdict.NOT_NEEDED;
+            reasons.add(why);
+        }
+        whole = true;
+    }
+
+    /** Whether nobody has looked at it. */
+    boolean isOpen() {
+        return verdict == null;
+    }
+
+    void impossible(String why) {
+        if (verdict == Verdict.NOT_NEEDED) {
+            reasons.clear();
+        }
+        verdict = Verdict.NOT_POSSIBLE;
+        reasons.add(why);
+    }
+
+    /** Has no arguments, which can be secrets. */
+    void report(List<Conversion.Line> lines) {
+        for (Statement child : children) {
+            if (child.verdict == null) {
+                lines.add(new Conversion.Line(
+                        child.place, child.name, Verdict.NOT_POSSIBLE, "the importer knows no equivalent"));
+                continue;
+            }
+            if (!child.name.equals("-") || !child.reasons.isEmpty()) {
+                lines.add(new Conversion.Line(
+                        child.place,
+                        child.name.equals("-") ? name : child.name,
+                        child.verdict,
+                        String.join("; ", child.reasons)));
+            }
+            if (!child.whole) {
+                child.report(lines);
+            }
+        }
+    }
+
+    /** Items of lists are named {@code -}. Entries without a value are left out. */
+    static Statement ofYaml(String text, String file) throws IOException {
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(Integer.MAX_VALUE);
+        options.setNestingDepthLimit(MAX_DEPTH);
+        options.setMergeOnCompose(true);
+        try {
+            Node root = new Yaml(options)
+                    .compose(new StringReader(text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text));
+            if (!(root instanceof MappingNode)) {
+                throw new IOException(file + ":1: is not a mapping (expected YAML or JSON)");
+            }
+            return of(file, "", root, root, 0);
+        } catch (MarkedYAMLException e) {
+            throw new IOException(
+                    file + ":" + (e.getProblemMark().getLine() + 1) + ": " + e.getProblem()
+                            + " (expected YAML or JSON)",
+                    e);
+        } catch (YAMLException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Statement of(String file, String name, Node key, Node value, int depth) throws IOException {
+        String place = file + ":" + (key.getStartMark().getLine() + 1);
+        if (depth > MAX_DEPTH) {
+            throw new IOException(place + ": contains itself");
+        }
+        Statement made = new Statement(
+                place, value instanceof ScalarNode scalar ? List.of(name, scalar.getValue()) : List.of(name));
+        if (value instanceof SequenceNode list) {
+            for (Node item : list.getValue()) {
+                made.children.add(of(file, "-", item, item, depth + 1));
+            }
+        } else if (value instanceof MappingNode mapping) {
+            for (NodeTuple entry : mapping.getValue()) {
+                if (entry.getKeyNode() instanceof ScalarNode field
+                        && !entry.getValueNode().getTag().equals(Tag.NULL)) {
+                    made.children.add(of(file, field.getValue(), field, entry.getValueNode(), depth + 1));
+                }
+            }
+        }
+        return made;
+    }
+}

@@ -1,0 +1,5 @@
+/** Converts configurations of other gateways, and OpenAPI descriptions, into those of Weir (docs/import.md). */
+@NullMarked
+package io.weir.importers;
+
+import org.jspecify.annotations.NullMarked;
