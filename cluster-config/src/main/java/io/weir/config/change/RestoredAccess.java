@@ -3,7 +3,7 @@ package io.weir.config.change;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
-import io.weir.config.model.ProtectionPolicy;
+import io.weir.config.model.AddressPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -174,7 +174,7 @@ public final class RestoredAccess {
         for (Policy policy : config.policies()) {
             if (policy instanceof Policy.Authenticate
                     || policy instanceof Policy.Authorize
-                    || policy instanceof ProtectionPolicy.Address) {
+                    || policy instanceof AddressPolicy) {
                 guards.put(policy.name(), policy);
             }
         }

@@ -1,16 +1,19 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.ProtectionPolicy;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.config.model.AddressPolicy;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads the policy {@code address}. */
-final class AddressPolicyReader {
+public final class AddressPolicyReader {
     static final String NETWORKS = ValueParsers.NETWORK + ", or file:PATH of a list of them";
+
+public static final PolicyKind<AddressPolicy> KIND = PolicyKind.of("address", AddressPolicy.class, "a mapping such as { allow: [10.0.0.0/8] }", AddressPolicyReader::read, Rule.GUARDS);
 
     private AddressPolicyReader() {}
 
-    static ProtectionPolicy.Address read(String name, MappingReader fields) {
+    static AddressPolicy read(String name, MappingReader fields) {
         List<String> allow = fields.words("allow", NETWORKS, AddressPolicyReader::networks);
         List<String> deny = fields.words("deny", NETWORKS, AddressPolicyReader::networks);
         fields.end();
@@ -23,7 +26,7 @@ final class AddressPolicyReader {
                 fields.mistake(field, "is empty", "at least one network, or omit the field");
             }
         }
-        return new ProtectionPolicy.Address(name, allow, deny);
+        return new AddressPolicy(name, allow, deny);
     }
 
     static Optional<String> networks(String text) {

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.Credential;
 import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.Policy;
@@ -14,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads {@code authenticate}: a tree of any-of and all-of whose leaves are credentials. */
-final class AuthenticateReader {
+public final class AuthenticateReader {
     private static final String BRANCHES = "any-of or all-of, exactly one";
     private static final String TEMPLATE =
             "text with {consumer.name}, {consumer.groups}, {consumer.plan}, {consumer.external-id},"
@@ -24,6 +25,8 @@ final class AuthenticateReader {
     private static final String FAILURE_LIMIT = "off, or a mapping such as { failures: 10, per: 1m }";
     private static final int MAX_FAILURES = 10_000;
     private static final Duration MAX_FAILURE_PERIOD = Duration.ofDays(1);
+
+public static final PolicyKind<Policy.Authenticate> KIND = PolicyKind.of("authenticate", Policy.Authenticate.class, "a mapping with any-of or all-of", AuthenticateReader::read, Rule.GUARDS, Rule.ONCE_PER_ROUTE);
 
     private AuthenticateReader() {}
 

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.expression.Expression;
 import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads {@code authorize}: a tree of all-of, any-of and not whose leaves are request conditions. */
-final class AuthorizeReader {
+public final class AuthorizeReader {
     static final String EXPECTED =
             "one of all-of, any-of, not, anyone, authenticated, group, scope, claim, consumer, plan, method, certificate, cel";
     private static final List<String> KINDS = List.of(
@@ -31,6 +32,8 @@ final class AuthorizeReader {
     private static final int MAX_DEPTH = 8;
     private static final int MAX_LENGTH = 500;
     private static final AccessRule NOBODY = new AccessRule.AnyOf(List.of());
+
+public static final PolicyKind<Policy.Authorize> KIND = PolicyKind.of("authorize", Policy.Authorize.class, "a mapping such as { group: gold }", AuthorizeReader::read, Rule.GUARDS).needsConsumer(policy -> policy.rule().requiresIdentity());
 
     private AuthorizeReader() {}
 

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.Concurrency;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Importance;
@@ -13,10 +14,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Reads concurrency limits of upstreams and policies, and {@code importance}. */
-final class ConcurrencyReader {
+public final class ConcurrencyReader {
     private static final String NUMBER = "a whole number from 1 to " + Concurrency.MAX;
     private static final String IMPORTANCE = "critical, normal or low";
     private static final Duration MIN_WAIT = Duration.ofMillis(100);
+
+public static final PolicyKind<Concurrency.PerKey> KIND = PolicyKind.of("concurrency", Concurrency.PerKey.class, "a mapping such as { key: consumer, max: 20 }", ConcurrencyReader::policy, Rule.GUARDS).needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer) || !limit.plans().isEmpty());
 
     private ConcurrencyReader() {}
 

@@ -1,9 +1,9 @@
 package io.weir.config.parse;
 
+import java.util.Optional;
 import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.Api;
 import io.weir.config.model.Concurrency;
-import io.weir.config.model.ExtAuthzPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
@@ -203,9 +203,9 @@ final class CrossChecks {
         Map<String, Upstream> upstreamByName = new HashMap<>();
         upstreams.forEach(upstream -> upstreamByName.put(upstream.name(), upstream));
         for (Routable taker : routables) {
-            checkPolicies(taker, policyByName);
+            checkPolicies(taker, policyByName, upstreamByName);
             checkBehind(taker, policyByName);
-            checkAuthorizers(taker, policyByName, upstreamByName);
+            
             if (taker.action instanceof Action.Forward forward) {
                 checkUpstreams(taker, forward, policyByName, upstreamByName);
             }
@@ -215,20 +215,9 @@ final class CrossChecks {
         tcp.check(upstreamByName);
     }
 
-    private void checkAuthorizers(Routable taker, Map<String, Policy> policies, Map<String, Upstream> upstreams) {
-        for (String name : taker.policies) {
-            Upstream server =
-                    policies.get(name) instanceof ExtAuthzPolicy policy ? upstreams.get(policy.upstream()) : null;
-            if (server != null && server.protocol() == UpstreamProtocol.HTTP_1_1) {
-                mistakes.add(
-                        taker.policiesAt,
-                        "\"" + name + "\" calls the upstream \"" + server.name() + "\" with gRPC, which needs HTTP/2",
-                        "protocol: h2 on that upstream");
-            }
-        }
-    }
+    
 
-    private void checkPolicies(Routable taker, Map<String, Policy> byName) {
+    private void checkPolicies(Routable taker, Map<String, Policy> byName, Map<String, Upstream> upstreams) {
         if (taker.policies.isEmpty()) {
             return;
         }
@@ -248,7 +237,7 @@ final class CrossChecks {
             }
             checkRules(kind, policy, taker, byName);
             checkTemplates(policy, taker, byName);
-            kind.check(policy, new CheckedRoute(taker, byName, mistakes));
+            kind.check(policy, new CheckedRoute(taker, byName, upstreams, mistakes));
             if (policy instanceof Policy.Authorize authorize) {
                 checkCertificate(authorize, taker);
             }
@@ -274,8 +263,10 @@ final class CrossChecks {
         return names.stream().map(byName::get).filter(Objects::nonNull).toList();
     }
 
-    private record CheckedRoute(Routable taker, Map<String, Policy> byName, Mistakes mistakes)
-            implements PolicyKind.RouteCheck {
+    private record CheckedRoute(Routable taker, Map<String, Policy> byName, Map<String, Upstream> upstreams, Mistakes mistakes) implements PolicyKind.RouteCheck {
+@Override
+public Optional<Upstream> upstream(String name) { return Optional.ofNullable(upstreams.get(name)); }
+
         @Override
         public List<Policy> policies() {
             return named(taker.policies, byName);

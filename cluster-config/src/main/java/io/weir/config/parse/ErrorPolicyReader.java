@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Errors.Page;
 import io.weir.config.model.RewritePolicy.Statuses;
@@ -10,12 +11,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the policies {@code errors} and {@code maintenance}. */
-final class ErrorPolicyReader {
+public final class ErrorPolicyReader {
     private static final String PAGE = "a mapping such as { status: 5xx, type: text/html, body: \"file:error.html\" }";
     private static final String STATUS = "a status from 400 to 599, 4xx or 5xx";
     private static final String BODY = "text of at most " + Page.MAX_BYTES + " characters, or file:PATH";
     private static final Pattern TEMPLATE_VARIABLE =
             Pattern.compile("\\{((?:request|response|client|consumer)\\.[\\w.-]+)}");
+
+public static final PolicyKind<Policy.Errors> ERRORS = PolicyKind.of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE);
+
+public static final PolicyKind<Policy.Maintenance> MAINTENANCE = PolicyKind.of("maintenance", Policy.Maintenance.class, "a mapping such as { allow: [10.0.0.0/8] }, or {}", ErrorPolicyReader::maintenance, Rule.GUARDS);
 
     private ErrorPolicyReader() {}
 

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads {@code { set: {NAME: value}, add: {NAME: value}, remove: [NAME] }}. */
-final class HeaderEditsReader {
+public final class HeaderEditsReader {
+public static final PolicyKind<Policy.Headers> KIND = PolicyKind.of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy);
+
     private HeaderEditsReader() {}
 
     /** The policy {@code headers}. */

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.SyntaxNode.Entry;
@@ -354,4 +355,11 @@ public final class MappingReader {
     public MappingReader item(SyntaxNode tree, ConfigPath at, String expected) {
         return of(reading, tree, at, expected);
     }
+
+/** The name of an upstream, which must exist. */
+public String upstream(String field) {
+String upstream = required(field, ValueParsers::name, "an upstream's name", "");
+if (!upstream.isEmpty()) { reading.names().use(NameRegistry.Kind.UPSTREAM, upstream, place(field)); }
+return upstream;
+}
 }

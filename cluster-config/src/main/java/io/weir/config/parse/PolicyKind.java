@@ -1,19 +1,8 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.AddHeadersPolicy;
-import io.weir.config.model.BrowserPolicy;
-import io.weir.config.model.CodingPolicy;
-import io.weir.config.model.Concurrency;
-import io.weir.config.model.ExtAuthzPolicy;
-import io.weir.config.model.FaultPolicy;
+import io.weir.config.model.Upstream;
 import io.weir.config.model.FieldEdits;
-import io.weir.config.model.HttpsPolicy;
-import io.weir.config.model.NginxHeadersPolicy;
 import io.weir.config.model.Policy;
-import io.weir.config.model.ProtectionPolicy;
-import io.weir.config.model.RequestKey;
-import io.weir.config.model.RewritePolicy;
-import io.weir.config.model.WebSocketPolicy;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind of policy, as the configuration sees it. The core kinds are listed here; policy modules add theirs as a {@link Provider}.
+ * A kind of policy, as the configuration sees it. Each comes from a {@link Provider}.
  *
  * @param word names it in the configuration
  * @param reader from the name and the fields of an item of {@code policies}; empty when it is of another kind
@@ -56,8 +45,9 @@ public record PolicyKind<P extends Policy>(
         /** Calls the backend with gRPC, which needs HTTP/2. */
         CALLS_GRPC,
         /** Can change response bodies. Its {@code toString} becomes part of cache keys and entity tags. */
-        CHANGES_BODIES
-    }
+        CHANGES_BODIES,
+/** Responses depend on its settings in another way. Its {@code toString} becomes part of cache keys. */
+VARIES_RESPONSES }
 
     /** Found with {@link ServiceLoader}. */
     public interface Provider {
@@ -77,142 +67,16 @@ public record PolicyKind<P extends Policy>(
         /** The route's own edits of request and response headers. */
         List<FieldEdits> headerEdits();
 
-        void mistake(String message, String expected);
-    }
+        default Optional<Upstream> upstream(String name) { return Optional.empty(); }
 
-    private static final List<PolicyKind<?>> CORE = List.of(
-            of(
-                            "rate-limit",
-                            Policy.RateLimit.class,
-                            "a mapping such as { key: address, rate: 100/s }",
-                            RateLimitReader::read,
-                            Rule.GUARDS)
-                    .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
-                            || !limit.plans().isEmpty()),
-            of(
-                            "concurrency",
-                            Concurrency.PerKey.class,
-                            "a mapping such as { key: consumer, max: 20 }",
-                            ConcurrencyReader::policy,
-                            Rule.GUARDS)
-                    .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
-                            || !limit.plans().isEmpty()),
-            of(
-                    "authenticate",
-                    Policy.Authenticate.class,
-                    "a mapping with any-of or all-of",
-                    AuthenticateReader::read,
-                    Rule.GUARDS,
-                    Rule.ONCE_PER_ROUTE),
-            of(
-                            "authorize",
-                            Policy.Authorize.class,
-                            "a mapping such as { group: gold }",
-                            AuthorizeReader::read,
-                            Rule.GUARDS)
-                    .needsConsumer(policy -> policy.rule().requiresIdentity()),
-            of(
-                    "ext-authz",
-                    ExtAuthzPolicy.class,
-                    "a mapping such as { upstream: opa }",
-                    ExtAuthzReader::read,
-                    Rule.GUARDS),
-            of("fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read),
-            of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy),
-            of(
-                    "add-headers",
-                    AddHeadersPolicy.class,
-                    "a mapping with response",
-                    RewriteReader::addHeaders,
-                    Rule.ONCE_PER_ROUTE),
-            of(
-                    "nginx-headers",
-                    NginxHeadersPolicy.class,
-                    "a mapping such as { client-certificate: names }, or {}",
-                    NginxHeadersReader::read,
-                    Rule.ONCE_PER_ROUTE),
-            of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE),
-            of(
-                    "maintenance",
-                    Policy.Maintenance.class,
-                    "a mapping such as { allow: [10.0.0.0/8] }, or {}",
-                    ErrorPolicyReader::maintenance,
-                    Rule.GUARDS),
-            of(
-                    "address",
-                    ProtectionPolicy.Address.class,
-                    "a mapping such as { allow: [10.0.0.0/8] }",
-                    AddressPolicyReader::read,
-                    Rule.GUARDS),
-            of(
-                    "request-limits",
-                    ProtectionPolicy.RequestLimits.class,
-                    "a mapping such as { body: 1MiB }",
-                    RequestLimitsReader::read,
-                    Rule.GUARDS),
-            of(
-                    "hsts",
-                    HttpsPolicy.Hsts.class,
-                    "a mapping such as { max-age: 365d }",
-                    HttpsPolicyReader::hsts,
-                    Rule.ONCE_PER_ROUTE),
-            of(
-                    "https-redirect",
-                    HttpsPolicy.Redirect.class,
-                    "a mapping such as { port: 443 }, or {}",
-                    HttpsPolicyReader::redirect,
-                    Rule.GUARDS,
-                    Rule.ONCE_PER_ROUTE),
-            of(
-                    "cors",
-                    BrowserPolicy.Cors.class,
-                    "a mapping such as { origins: [\"https://app.example.com\"] }",
-                    CorsReader::read,
-                    Rule.ONCE_PER_ROUTE),
-            of(
-                    "csrf",
-                    BrowserPolicy.Csrf.class,
-                    "a mapping such as { require: true }, or {}",
-                    CsrfReader::read,
-                    Rule.GUARDS),
-            of(
-                    "security-headers",
-                    BrowserPolicy.SecurityHeaders.class,
-                    "a mapping such as { frames: same-origin }, or {}",
-                    SecurityHeadersReader::read,
-                    Rule.ONCE_PER_ROUTE),
-            new PolicyKind<>(
-                    "websocket",
-                    WebSocketPolicy.class,
-                    WebSocketPolicyReader::read,
-                    policy -> false,
-                    (policy, route) -> {},
-                    Set.of(Rule.GUARDS, Rule.ONCE_PER_ROUTE)),
-            of(
-                    "rewrite",
-                    RewritePolicy.class,
-                    "a mapping with request and response",
-                    RewriteReader::read,
-                    Rule.ONCE_PER_ROUTE,
-                    Rule.NEEDS_UPSTREAM),
-            of(
-                    "compress",
-                    CodingPolicy.Compress.class,
-                    "a mapping, {} with the defaults",
-                    CodingPolicyReader::compress,
-                    Rule.ONCE_PER_ROUTE),
-            of(
-                    "decompress",
-                    CodingPolicy.Decompress.class,
-                    "a mapping, {} with the defaults",
-                    CodingPolicyReader::decompress,
-                    Rule.ONCE_PER_ROUTE));
+void mistake(String message, String expected);
+    }
 
     /** A class of its own, because providers use {@link PolicyKind} while they are loaded. */
     private static final class Registry {
         static volatile Registry current =
                 new Registry(ServiceLoader.load(Provider.class, PolicyKind.class.getClassLoader()).stream()
-                        .sorted(Comparator.comparing(provider -> provider.type().getName()))
+                        .sorted(Comparator.comparing(provider -> rank(provider.type())))
                         .map(ServiceLoader.Provider::get)
                         .toList());
 
@@ -220,10 +84,12 @@ public record PolicyKind<P extends Policy>(
         final List<PolicyKind<?>> all;
         final Map<Class<?>, PolicyKind<?>> byType;
 
-        Registry(List<Provider> providers) {
+        /** The node's own come first, in the order of their file. The order of jars is not defined, so the others go by name. */
+private static String rank(Class<?> provider) { return provider.getName().startsWith("io.weir.node.") ? "" : provider.getName(); }
+
+Registry(List<Provider> providers) {
             this.providers = providers;
-            all = Stream.concat(CORE.stream(), providers.stream().flatMap(provider -> provider.kinds().stream()))
-                    .toList();
+            all = providers.stream().flatMap(provider -> provider.kinds().stream()).toList();
             Set<String> words = new HashSet<>(Set.of("name"));
             Map<Class<?>, PolicyKind<?>> types = new HashMap<>();
             for (PolicyKind<?> kind : all) {

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
@@ -15,7 +16,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Reads {@code rate-limit} of a policy. */
-final class RateLimitReader {
+public final class RateLimitReader {
     private static final String RATE = "a rate such as 100/s, 10/m or 5000/h";
     private static final String PLAN = "a mapping such as { name: gold, rate: 1000/s }";
     private static final String QUOTA = "a mapping such as { requests: 1000000, per: month }";
@@ -25,6 +26,8 @@ final class RateLimitReader {
     private static final String TOKENS = "model-tokens";
     private static final double FASTEST = 1e9;
     private static final long MAX_BURST = 1_000_000_000;
+
+public static final PolicyKind<Policy.RateLimit> KIND = PolicyKind.of("rate-limit", Policy.RateLimit.class, "a mapping such as { key: address, rate: 100/s }", RateLimitReader::read, Rule.GUARDS).needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer) || !limit.plans().isEmpty());
 
     private RateLimitReader() {}
 

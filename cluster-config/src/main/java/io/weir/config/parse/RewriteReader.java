@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HeaderSecret;
@@ -33,6 +34,10 @@ public final class RewriteReader {
     private static final String METHOD = ValueParsers.METHOD + ", except HEAD, CONNECT and TRACE";
     private static final Set<String> NO_METHODS = Set.of("HEAD", "CONNECT", "TRACE");
     private static final Pattern CLASS = Pattern.compile("[2-5]xx");
+
+public static final PolicyKind<RewritePolicy> REWRITE = PolicyKind.of("rewrite", RewritePolicy.class, "a mapping with request and response", RewriteReader::read, Rule.ONCE_PER_ROUTE, Rule.NEEDS_UPSTREAM, Rule.VARIES_RESPONSES);
+
+public static final PolicyKind<AddHeadersPolicy> ADD_HEADERS = PolicyKind.of("add-headers", AddHeadersPolicy.class, "a mapping with response", RewriteReader::addHeaders, Rule.ONCE_PER_ROUTE);
 
     private RewriteReader() {}
 

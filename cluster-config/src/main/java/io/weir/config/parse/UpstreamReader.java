@@ -37,7 +37,6 @@ import java.util.stream.Stream;
 /** Reads one of {@code upstreams}. */
 final class UpstreamReader {
     /** The prefix of gRPC codes in a list of retry conditions. */
-    private static final String GRPC = "grpc-";
 
     private static final String ENDPOINT = ValueParsers.ADDRESS + ", unix:/PATH or srv:NAME";
     private static final String COOKIE = "a cookie name, e.g. weir-orders";
@@ -327,7 +326,7 @@ final class UpstreamReader {
             status.ifPresent(statuses::add);
             Optional<Retry.Condition> condition = condition(text);
             condition.ifPresent(conditions::add);
-            Optional<GrpcCode> code = code(text);
+            Optional<GrpcCode> code = ValueParsers.grpcCode(text);
             code.ifPresent(codes::add);
             boolean known = status.isPresent() || condition.isPresent() || code.isPresent();
             return known ? Optional.of(text) : Optional.empty();
@@ -347,14 +346,6 @@ final class UpstreamReader {
                 fields.flag("same-endpoint", false));
         fields.elsewhere("hedge", "hedge of a route").end();
         return retry;
-    }
-
-    /** Parses a code such as {@code grpc-unavailable}. */
-    static Optional<GrpcCode> code(String text) {
-        return text.startsWith(GRPC)
-                ? ValueParsers.oneOf(GrpcCode.values(), EnumNames::of, text.substring(GRPC.length()))
-                        .filter(code -> code != GrpcCode.OK)
-                : Optional.empty();
     }
 
     private static Optional<Retry.Condition> condition(String text) {

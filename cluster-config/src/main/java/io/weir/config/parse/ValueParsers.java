@@ -1,5 +1,7 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.EnumNames;
+import io.weir.protocol.grpc.GrpcCode;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.SecretRef;
@@ -71,7 +73,7 @@ public final class ValueParsers {
 
     private ValueParsers() {}
 
-    static Optional<String> matching(Pattern pattern, String text) {
+    public static Optional<String> matching(Pattern pattern, String text) {
         return pattern.matcher(text).matches() ? Optional.of(text) : Optional.empty();
     }
 
@@ -310,4 +312,9 @@ public final class ValueParsers {
                         || ValueParsers.integer(text.substring(slash + 1), 0, max)
                                 .isPresent());
     }
+
+/** A code such as {@code grpc-unavailable}, other than OK. */
+public static Optional<GrpcCode> grpcCode(String text) {
+return oneOf(GrpcCode.values(), code -> "grpc-" + EnumNames.of(code), text).filter(code -> code != GrpcCode.OK);
+}
 }

@@ -1,5 +1,11 @@
 package io.weir.node.app;
 
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.concurrency.ConcurrencyLimits;
+import io.weir.node.auth.ReplayDetector;
+import io.weir.node.state.NodeServices;
+import io.weir.node.sessions.SessionService;
+import io.weir.policy.api.Caches;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.weir.config.formation.NodeSettings;
@@ -422,23 +428,7 @@ final class WeirNode implements RejoinLoop.Node {
         providers.registerMetrics(telemetry);
         EndpointStatuses statuses = new EndpointStatuses();
         control.cache.openPeers(settings.cluster(), own.system(), dataPlane, statuses);
-        SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(
-                statuses,
-                control.limits,
-                control.sessions,
-                control.endpoints(),
-                certificates,
-                backendTls,
-                secrets,
-                control.revocations.index(),
-                calls,
-                files,
-                CryptoWorkers.start(),
-                providers,
-                control.replays,
-                control.cache.caches(),
-                control.concurrency.limits(),
-                control.consumers));
+        SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(statuses, control.endpoints(), certificates, backendTls, secrets, files, CryptoWorkers.start(), NodeServices.NONE.with(Limiters.class, control.limits).with(SessionService.class, control.sessions).with(Revocations.class, control.revocations.index()).with(HttpCalls.class, calls).with(IdentityProviders.class, providers).with(ReplayDetector.class, control.replays).with(Caches.class, control.cache.caches()).with(ConcurrencyLimits.class, control.concurrency.limits()).with(StoredConsumers.class, control.consumers)));
         GatewayStager stager = new GatewayStager(
                 certificates,
                 compiler,

@@ -1,5 +1,6 @@
 package io.weir.node.auth;
 
+import io.weir.node.state.NodeServices;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.HttpCalls;
@@ -10,21 +11,23 @@ import java.util.concurrent.Executor;
 
 /** The services that authentication uses. */
 public interface AuthPorts {
-    Limiters limiters();
+NodeServices services();
+
+default Limiters limiters() { return services().get(Limiters.class); }
 
     Secrets secrets();
 
-    Revocations revocations();
+default Revocations revocations() { return services().get(Revocations.class); }
 
-    StoredConsumers consumers();
+default StoredConsumers consumers() { return services().get(StoredConsumers.class); }
 
-    HttpCalls calls();
+default HttpCalls calls() { return services().get(HttpCalls.class); }
 
     ConfigFiles files();
 
     Executor workers();
 
-    IdentityProviders providers();
+default IdentityProviders providers() { return services().get(IdentityProviders.class); }
 
-    ReplayDetector replays();
+default ReplayDetector replays() { return services().get(ReplayDetector.class); }
 }

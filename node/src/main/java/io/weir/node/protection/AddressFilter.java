@@ -1,7 +1,7 @@
 package io.weir.node.protection;
 
 import io.weir.config.model.Policy;
-import io.weir.config.model.ProtectionPolicy;
+import io.weir.config.model.AddressPolicy;
 import io.weir.node.protection.decide.AddressSet;
 import io.weir.node.protection.decide.AddressSet.IpNetwork;
 import io.weir.node.state.CoreContext;
@@ -22,7 +22,7 @@ public final class AddressFilter implements Filter {
     private final AddressSet allow;
     private final boolean everybody;
 
-    public AddressFilter(ProtectionPolicy.Address policy, ConfigFiles files) {
+    public AddressFilter(AddressPolicy policy, ConfigFiles files) {
         deny = readNetworks(policy.deny(), files);
         allow = readNetworks(policy.allow(), files);
         everybody = policy.allow().isEmpty();

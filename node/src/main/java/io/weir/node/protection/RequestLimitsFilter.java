@@ -1,6 +1,6 @@
 package io.weir.node.protection;
 
-import io.weir.config.model.ProtectionPolicy;
+import io.weir.config.model.AddressPolicy;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
@@ -19,11 +19,11 @@ public final class RequestLimitsFilter implements Filter {
     private static final Problem MANY_TYPES = TYPE.withDetail("Content-Type appears more than once");
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
 
-    private final ProtectionPolicy.RequestLimits policy;
+    private final RequestLimits policy;
     private final MediaTypeSet types;
     private final String accepted;
 
-    public RequestLimitsFilter(ProtectionPolicy.RequestLimits policy) {
+    public RequestLimitsFilter(RequestLimits policy) {
         this.policy = policy;
         types = new MediaTypeSet(policy.contentTypes());
         accepted = String.join(", ", policy.contentTypes());

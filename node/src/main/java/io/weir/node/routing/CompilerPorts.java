@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.node.state.NodeServices;
 import io.weir.node.auth.AuthPorts;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
@@ -19,28 +20,14 @@ import io.weir.policy.api.ConfigFiles;
 import java.util.concurrent.Executor;
 
 /**
- * The dependencies of a snapshot's filters.
+ * The dependencies of a snapshot.
  *
  * @param files resolves the configuration's {@code file:} references
  * @param workers a bounded pool for work too slow for an event loop (password hashes, signatures)
- * @param caches this node's caches, which outlive snapshots
- * @param providers token issuer state, which outlives snapshots
+ * @param services those of the policies, which outlive snapshots
  */
-public record CompilerPorts(
-        EndpointStatuses statuses,
-        Limiters limiters,
-        SessionService sessions,
-        HostResolver resolver,
-        Certificates certificates,
-        BackendTls.Compiler backendTls,
-        Secrets secrets,
-        Revocations revocations,
-        HttpCalls calls,
-        ConfigFiles files,
-        Executor workers,
-        IdentityProviders providers,
-        ReplayDetector replays,
-        Caches caches,
-        ConcurrencyLimits concurrency,
-        StoredConsumers consumers)
-        implements AuthPorts {}
+public record CompilerPorts(EndpointStatuses statuses, HostResolver resolver, Certificates certificates, BackendTls.Compiler backendTls, Secrets secrets, ConfigFiles files, Executor workers, NodeServices services) implements AuthPorts {
+public <T> CompilerPorts with(Class<T> type, T service) {
+return new CompilerPorts(statuses, resolver, certificates, backendTls, secrets, files, workers, services.with(type, service));
+}
+}

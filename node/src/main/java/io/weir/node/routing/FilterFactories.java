@@ -1,6 +1,8 @@
 package io.weir.node.routing;
 
-import io.weir.config.model.BrowserPolicy;
+import io.weir.node.state.CoreModule.CoreRoute;
+import io.weir.node.state.CoreModule;
+import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.config.model.Policy;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
@@ -22,7 +24,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The filter factories of one configuration, by {@link Stage}. */
-final class FilterFactories implements PolicyModule.Filters {
+final class FilterFactories implements CoreModule.CoreFilters {
     private final Map<Stage, List<Factory>> stages = new EnumMap<>(Stage.class);
 
     /** By a route's own policies and those behind it. Most routes share a few combinations, which need few factories. */
@@ -30,11 +32,9 @@ final class FilterFactories implements PolicyModule.Filters {
     /** The policy that each filter was made for. */
     final IdentityHashMap<Filter, Policy> owners = new IdentityHashMap<>();
 
-    /** These two have no filter: they are merged into the header edits of a route. */
-    private final Set<Class<?>> types =
-            new HashSet<>(Set.of(Policy.Headers.class, BrowserPolicy.SecurityHeaders.class));
+    private final Set<Class<?>> types = new HashSet<>();
 
-    @Override
+@Override
     public <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory) {
         Map<String, Filter> made = new HashMap<>();
         withRoute(stage, type, (policy, route) -> made.computeIfAbsent(policy.name(), name -> factory.apply(policy)));
@@ -42,24 +42,27 @@ final class FilterFactories implements PolicyModule.Filters {
 
     @Override
     public <P extends Policy> void perRoute(Stage stage, Class<P> type, BiFunction<P, RouteRules, Filter> factory) {
-        withRoute(stage, type, (policy, route) -> factory.apply(policy, route.rules()));
+        ofPolicies(stage, type, Comparator.comparingInt(policy -> 0), (policy, route) -> factory.apply(policy, route.rules()));
     }
 
     @Override
     public void anyRoute(Stage stage, Function<RouteRules, Optional<Filter>> factory) {
-        optional(stage, route -> factory.apply(route.rules()));
+        ofRoute(stage, route -> factory.apply(route.rules()));
     }
 
-    /** As {@link #perRoute}, with the parts of a route that only the node sees. */
-    <P extends Policy> void withRoute(Stage stage, Class<P> type, BiFunction<P, RouteFilters, Filter> factory) {
-        withRoute(stage, type, Comparator.comparingInt(policy -> 0), factory);
-    }
+    @Override
+public <P extends Policy> void withRoute(Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, CoreRoute, Filter> factory) { ofPolicies(stage, type, order, factory::apply); }
 
-    <P extends Policy> void withRoute(
-            Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, RouteFilters, Filter> factory) {
-        types.add(type);
-        add(stage, route -> !route.chain().of(route.policiesAt(stage), type).isEmpty(), (route, filters) -> {
-            List<P> policies = new ArrayList<>(route.chain().of(route.policiesAt(stage), type));
+@Override
+public void optional(Stage stage, Function<CoreRoute, Optional<Filter>> factory) { ofRoute(stage, factory::apply); }
+
+@Override
+public void none(Class<? extends Policy> type) { types.add(type); }
+
+private <P extends Policy> void ofPolicies(Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, RouteFilters, Filter> factory) {
+types.add(type);
+        add(stage, route -> !route.chain().policies(route.policiesAt(stage), type).isEmpty(), (route, filters) -> {
+            List<P> policies = new ArrayList<>(route.chain().policies(route.policiesAt(stage), type));
             policies.sort(order);
             for (P policy : policies) {
                 Filter filter = factory.apply(policy, route);
@@ -69,8 +72,7 @@ final class FilterFactories implements PolicyModule.Filters {
         });
     }
 
-    /** Likewise for {@link #anyRoute}. */
-    void optional(Stage stage, Function<RouteFilters, Optional<Filter>> factory) {
+    void ofRoute(Stage stage, Function<RouteFilters, Optional<Filter>> factory) {
         add(stage, route -> true, (route, filters) -> factory.apply(route).ifPresent(filters::add));
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.node.pages.ErrorPagesFilter;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
@@ -14,8 +15,8 @@ import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.auth.AuthenticationState;
 import io.weir.node.auth.token.Sessions;
-import io.weir.node.protection.CorsFilter;
-import io.weir.node.protection.decide.Preflight;
+import io.weir.node.browser.CorsFilter;
+import io.weir.node.browser.decide.Preflight;
 import io.weir.node.routing.decide.GuardedRoute;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.PathGuards;

@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.node.state.CoreModule;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.versions.AdaptedVersion;
 import io.weir.policy.api.RouteRules;
@@ -25,7 +26,7 @@ record RouteFilters(
         UpstreamPlan[] targets,
         RouteRules rules,
         Optional<AdaptedVersion> adapted,
-        List<String> behind) {
+        List<String> behind) implements CoreModule.CoreRoute {
 
     List<String> policiesAt(Stage stage) {
         if (stage == Stage.BACKEND_TRANSFORM) {
@@ -36,7 +37,7 @@ record RouteFilters(
                 : Stream.concat(policies.stream(), behind.stream()).toList();
     }
 
-    byte[] key() {
+    @Override public byte[] key() {
         return name.getBytes(StandardCharsets.UTF_8);
     }
 }

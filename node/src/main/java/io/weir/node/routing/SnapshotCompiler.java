@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
@@ -90,30 +91,14 @@ public final class SnapshotCompiler {
                             upstream.name(),
                             upstream,
                             table,
-                            ConcurrencyFilter.of(upstream, ports.concurrency())));
+                            ConcurrencyFilter.of(upstream, ports.services().get(ConcurrencyLimits.class))));
         }
         tables = next;
         return plans;
     }
     /** Compiles for replays, without touching the caches, endpoints and TLS contexts of the live revision. */
     public Snapshot compileCandidate(GatewayConfig document) {
-        return new SnapshotCompiler(new CompilerPorts(
-                        new EndpointStatus.EndpointStatuses(),
-                        ports.limiters(),
-                        ports.sessions(),
-                        HostResolver.NONE,
-                        ports.certificates(),
-                        (upstream, endpoint) -> null,
-                        ports.secrets(),
-                        ports.revocations(),
-                        ports.calls(),
-                        ports.files(),
-                        ports.workers(),
-                        ports.providers(),
-                        ports.replays(),
-                        Caches.NONE,
-                        ports.concurrency(),
-                        ports.consumers()))
+        return new SnapshotCompiler(new CompilerPorts(new EndpointStatus.EndpointStatuses(), HostResolver.NONE, ports.certificates(), (upstream, endpoint) -> null, ports.secrets(), ports.files(), ports.workers(), ports.services().with(Caches.class, Caches.NONE)))
                 .compile(0, "", document);
     }
 }

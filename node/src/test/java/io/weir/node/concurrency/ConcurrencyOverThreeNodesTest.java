@@ -65,23 +65,7 @@ class ConcurrencyOverThreeNodesTest {
     }
 
     static CompilerPorts with(CompilerPorts ports, ConcurrencyLimits limits) {
-        return new CompilerPorts(
-                ports.statuses(),
-                ports.limiters(),
-                ports.sessions(),
-                ports.resolver(),
-                ports.certificates(),
-                ports.backendTls(),
-                ports.secrets(),
-                ports.revocations(),
-                ports.calls(),
-                ports.files(),
-                ports.workers(),
-                ports.providers(),
-                ports.replays(),
-                ports.caches(),
-                limits,
-                StoredConsumers.NONE);
+        return ports.with(ConcurrencyLimits.class, limits);
     }
 
     @AfterAll

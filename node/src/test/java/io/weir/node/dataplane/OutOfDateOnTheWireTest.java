@@ -1,5 +1,6 @@
 package io.weir.node.dataplane;
 
+import io.weir.node.auth.Revocations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.consumers.StoredConsumers;
@@ -39,23 +40,7 @@ final class OutOfDateOnTheWireTest {
     private final SwitchedRevocations revocations = new SwitchedRevocations();
 
     private TestGateway gateway(String body) {
-        UnaryOperator<CompilerPorts> change = ports -> new CompilerPorts(
-                ports.statuses(),
-                ports.limiters(),
-                ports.sessions(),
-                ports.resolver(),
-                ports.certificates(),
-                ports.backendTls(),
-                ports.secrets(),
-                revocations,
-                ports.calls(),
-                ports.files(),
-                ports.workers(),
-                ports.providers(),
-                ports.replays(),
-                ports.caches(),
-                ports.concurrency(),
-                StoredConsumers.NONE);
+        UnaryOperator<CompilerPorts> change = ports -> ports.with(Revocations.class, revocations);
         return TestGateway.start(change, DOCUMENT.replace("@BODY@", body));
     }
 

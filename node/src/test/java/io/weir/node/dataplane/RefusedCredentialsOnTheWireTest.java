@@ -144,23 +144,7 @@ final class RefusedCredentialsOnTheWireTest {
     }
 
     private TestGateway gateway(TestBackend backend, Executor workers, Limiters limiters) {
-        UnaryOperator<CompilerPorts> change = ports -> new CompilerPorts(
-                ports.statuses(),
-                limiters,
-                ports.sessions(),
-                ports.resolver(),
-                ports.certificates(),
-                ports.backendTls(),
-                ports.secrets(),
-                revocations,
-                ports.calls(),
-                ports.files(),
-                workers,
-                ports.providers(),
-                ports.replays(),
-                ports.caches(),
-                ports.concurrency(),
-                StoredConsumers.NONE);
+        UnaryOperator<CompilerPorts> change = ports -> new CompilerPorts(ports.statuses(), ports.resolver(), ports.certificates(), ports.backendTls(), ports.secrets(), ports.files(), workers, ports.services().with(Limiters.class, limiters).with(Revocations.class, revocations));
         return TestGateway.start(
                 change,
                 Documents.to(backend).route("policies: [in]").more(POLICIES).toString());

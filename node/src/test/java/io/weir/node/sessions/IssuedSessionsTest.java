@@ -43,23 +43,7 @@ final class IssuedSessionsTest {
 
     private static TestGateway gateway(SessionService sessions, Object document) {
         return TestGateway.start(
-                ports -> new CompilerPorts(
-                        ports.statuses(),
-                        ports.limiters(),
-                        sessions,
-                        ports.resolver(),
-                        ports.certificates(),
-                        ports.backendTls(),
-                        ports.secrets(),
-                        ports.revocations(),
-                        ports.calls(),
-                        ports.files(),
-                        ports.workers(),
-                        ports.providers(),
-                        ports.replays(),
-                        ports.caches(),
-                        ports.concurrency(),
-                        StoredConsumers.NONE),
+                ports -> ports.with(SessionService.class, sessions),
                 document.toString());
     }
 

@@ -1,5 +1,7 @@
 package io.weir.node.testkit;
 
+import io.weir.node.state.NodeServices;
+import io.weir.policy.api.Caches;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.SessionRevoker;
@@ -99,23 +101,7 @@ public final class FakePorts {
             HostResolver resolver,
             Certificates certificates,
             BackendTls.Compiler backendTls) {
-        return new CompilerPorts(
-                statuses,
-                limiters,
-                NO_SESSIONS,
-                resolver,
-                certificates,
-                backendTls,
-                NO_SECRETS,
-                Revocations.NONE,
-                FakePorts::nobodyThere,
-                new ConfigFiles(Path.of("")),
-                Runnable::run,
-                new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS),
-                new LocalReplays(),
-                new CacheStores(),
-                new ConcurrencyLimits(() -> {}),
-                StoredConsumers.NONE);
+        return new CompilerPorts(statuses, resolver, certificates, backendTls, NO_SECRETS, new ConfigFiles(Path.of("")), Runnable::run, NodeServices.NONE.with(Limiters.class, limiters).with(SessionService.class, NO_SESSIONS).with(Revocations.class, Revocations.NONE).with(HttpCalls.class, FakePorts::nobodyThere).with(IdentityProviders.class, new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS)).with(ReplayDetector.class, new LocalReplays()).with(Caches.class, new CacheStores()).with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {})).with(StoredConsumers.class, StoredConsumers.NONE));
     }
 
     /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */
@@ -126,66 +112,18 @@ public final class FakePorts {
 
     public static UnaryOperator<CompilerPorts> asking(
             HttpCalls calls, Secrets secrets, Sealer sealing, Revocations revocations, Executor workers) {
-        return ports -> new CompilerPorts(
-                ports.statuses(),
-                ports.limiters(),
-                ports.sessions(),
-                ports.resolver(),
-                ports.certificates(),
-                ports.backendTls(),
-                secrets,
-                revocations,
-                calls,
-                ports.files(),
-                workers,
-                new IdentityProviders(
-                        calls, secrets, sealing, workers, revocations instanceof SessionRevoker ends ? ends : NO_ENDS),
-                ports.replays(),
-                ports.caches(),
-                ports.concurrency(),
-                StoredConsumers.NONE);
+        return ports -> new CompilerPorts(ports.statuses(), ports.resolver(), ports.certificates(), ports.backendTls(), secrets, ports.files(), workers, ports.services().with(Revocations.class, revocations).with(HttpCalls.class, calls).with(IdentityProviders.class, new IdentityProviders(
+                        calls, secrets, sealing, workers, revocations instanceof SessionRevoker ends ? ends : NO_ENDS)));
     }
 
     /** The same ports, but for whose word counts about what came before. */
     public static CompilerPorts remembering(CompilerPorts ports, ReplayDetector replays) {
-        return new CompilerPorts(
-                ports.statuses(),
-                ports.limiters(),
-                ports.sessions(),
-                ports.resolver(),
-                ports.certificates(),
-                ports.backendTls(),
-                ports.secrets(),
-                ports.revocations(),
-                ports.calls(),
-                ports.files(),
-                ports.workers(),
-                ports.providers(),
-                replays,
-                ports.caches(),
-                ports.concurrency(),
-                StoredConsumers.NONE);
+        return ports.with(ReplayDetector.class, replays);
     }
 
     /** The same ports with caches of the test's own. */
     public static CompilerPorts caching(CompilerPorts ports, CacheStores caches) {
-        return new CompilerPorts(
-                ports.statuses(),
-                ports.limiters(),
-                ports.sessions(),
-                ports.resolver(),
-                ports.certificates(),
-                ports.backendTls(),
-                ports.secrets(),
-                ports.revocations(),
-                ports.calls(),
-                ports.files(),
-                ports.workers(),
-                ports.providers(),
-                ports.replays(),
-                caches,
-                ports.concurrency(),
-                StoredConsumers.NONE);
+        return ports.with(Caches.class, caches);
     }
 
     private record Same(Limiter.Admission admission) implements Limiter {

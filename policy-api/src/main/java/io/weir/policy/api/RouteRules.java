@@ -2,7 +2,6 @@ package io.weir.policy.api;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
-import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
@@ -78,8 +77,7 @@ public record RouteRules(
                     && !headers.request().isEmpty();
             if (edits
                     || changesBodies(policy)
-                    || policy instanceof RewritePolicy
-                    || policy instanceof CodingPolicy.Compress) {
+                    || PolicyKind.of(policy).has(PolicyKind.Rule.VARIES_RESPONSES)) {
 
                 text.append(policy);
             }

@@ -5,7 +5,7 @@ import io.weir.config.formation.OtlpSettings;
 import io.weir.config.model.Importance;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
-import io.weir.config.model.WebSocketPolicy;
+import io.weir.node.websocket.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.DataPlaneProblems.ProblemBody;
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;

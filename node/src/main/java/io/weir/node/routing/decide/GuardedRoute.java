@@ -1,6 +1,6 @@
 package io.weir.node.routing.decide;
 
-import io.weir.config.model.BrowserPolicy;
+import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.PolicyKind;

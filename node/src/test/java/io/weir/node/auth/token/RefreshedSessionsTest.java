@@ -1,5 +1,6 @@
 package io.weir.node.auth.token;
 
+import io.weir.node.auth.Revocations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.auth.ReplayDetector;
@@ -79,23 +80,7 @@ class RefreshedSessionsTest {
                             FakePorts.asking(calls, secrets, revocations, workers)
                                     .apply(plain),
                             replays);
-                    return new CompilerPorts(
-                            ports.statuses(),
-                            ports.limiters(),
-                            ports.sessions(),
-                            ports.resolver(),
-                            ports.certificates(),
-                            ports.backendTls(),
-                            secrets,
-                            revocations,
-                            calls,
-                            ports.files(),
-                            workers,
-                            new IdentityProviders(calls, secrets, Secret.of(1), workers, revocations, clock),
-                            ports.replays(),
-                            ports.caches(),
-                            ports.concurrency(),
-                            StoredConsumers.NONE);
+                    return new CompilerPorts(ports.statuses(), ports.resolver(), ports.certificates(), ports.backendTls(), secrets, ports.files(), workers, ports.services().with(Revocations.class, revocations).with(HttpCalls.class, calls).with(IdentityProviders.class, new IdentityProviders(calls, secrets, Secret.of(1), workers, revocations, clock)));
                 },
                 Documents.to(backend)
                         .route("policies: [in]")

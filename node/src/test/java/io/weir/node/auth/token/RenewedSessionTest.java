@@ -1,5 +1,6 @@
 package io.weir.node.auth.token;
 
+import io.weir.policy.api.Caches;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Credential;
@@ -72,23 +73,7 @@ final class RenewedSessionTest {
 
     private AuthenticateFilter filter() {
         CompilerPorts plain = FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE);
-        CompilerPorts ports = new CompilerPorts(
-                plain.statuses(),
-                plain.limiters(),
-                plain.sessions(),
-                plain.resolver(),
-                plain.certificates(),
-                plain.backendTls(),
-                SECRETS,
-                plain.revocations(),
-                NOBODY,
-                plain.files(),
-                plain.workers(),
-                providers,
-                plain.replays(),
-                new CacheStores(),
-                plain.concurrency(),
-                StoredConsumers.NONE);
+        CompilerPorts ports = new CompilerPorts(plain.statuses(), plain.resolver(), plain.certificates(), plain.backendTls(), SECRETS, plain.files(), plain.workers(), plain.services().with(HttpCalls.class, NOBODY).with(IdentityProviders.class, providers).with(Caches.class, new CacheStores()));
         return AuthenticateFilter.of(
                 Policy.Authenticate.of("in", Requirement.anyOf(OIDC)),
                 new ConsumerIndex(List.of(), Revocations.NONE),

@@ -1,0 +1,140 @@
+package io.weir.node.auth;
+
+import java.util.Optional;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.LinkedHashMap;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.HeaderName;
+import io.weir.policy.api.Filter;
+import io.weir.node.protection.DenyFilter;
+import io.weir.node.auth.decide.AccessCondition;
+import io.weir.node.auth.StripOtherCredentialsFilter.HostCredentials;
+import io.weir.config.model.Policy;
+import io.weir.config.model.GatewayConfig;
+import io.weir.node.state.CoreModule.CoreRoute;
+import io.weir.node.state.CoreModule.CoreGateway;
+
+/** Makes the filters of authentication and authorization for one configuration. Routes share them. Confined to the thread that compiles it. */
+public final class AuthFilters {
+    private static final Problem NO_RULE =
+            Problem.of(403, "forbidden", "Access denied").withDetail("The route has no authorize policy.");
+
+
+/** Shared by all routes of a policy, so that they share cached token results. */
+private final Map<String, AuthenticateFilter> authenticate = new HashMap<>();
+
+/** Shared, because an expression takes milliseconds to compile. */
+private final Map<String, AccessCondition> decisions = new HashMap<>();
+
+/** By the names of the rule and of the policy that identifies the caller. */
+private final Map<List<String>, Filter> authorize = new HashMap<>();
+
+private final Map<Set<String>, Optional<Filter>> withholding = new HashMap<>();
+private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
+private final Map<String, Filter> dropOwnIdentity = new HashMap<>();
+private final Filter denyWithoutRule = new DenyFilter(NO_RULE);
+private final CoreGateway gateway;
+private final AuthPorts ports;
+private final AuthenticationState authentication;
+private final ConsumerIndex consumers;
+private final HeaderName[] identityFields;
+private final HostCredentials hostCredentials;
+private final Filter dropIdentity;
+private final boolean deniesWithoutRule;
+
+public AuthFilters(CoreGateway gateway, AuthPorts ports, AuthenticationState authentication) {
+GatewayConfig document = gateway.configuration();
+this.gateway = gateway; this.ports = ports; this.authentication = authentication;
+consumers = authentication.consumers(document.consumers());
+identityFields = IdentityHeaders.of(document);
+dropIdentity = new StripIdentityHeadersFilter(identityFields);
+hostCredentials = new HostCredentials(document);
+deniesWithoutRule = document.defaults().deniesWithoutRule();
+}
+
+public ConsumerIndex consumers() { return consumers; }
+
+    private Optional<Filter> dropIdentity() {
+        return identityFields.length > 0 ? Optional.of(dropIdentity) : Optional.empty();
+    }
+
+    Optional<Filter> dropIdentity(CoreRoute route) {
+        return confined(route.policies())
+                .map(policy -> dropOwnIdentity.computeIfAbsent(
+                        policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route.policies()))))
+                .or(this::dropIdentity);
+    }
+
+    /** The headers in which the backends of a route with these policies get the identity. */
+public HeaderName[] identityFields(List<String> names) {
+        return confined(names)
+                .map(policy -> IdentityHeaders.with(identityFields, policy))
+                .orElse(identityFields);
+    }
+
+    /** The route's authenticate policy, if its identity headers are not stripped on all routes. */
+    private Optional<Policy.Authenticate> confined(List<String> names) {
+        return gateway.policies(names, Policy.Authenticate.class).stream()
+                .filter(policy -> !policy.stripsElsewhere())
+                .findFirst();
+    }
+
+    Optional<Filter> denyWithoutRule(CoreRoute route) {
+        return deniesWithoutRule && gateway.policies(route.policies(), Policy.Authorize.class).isEmpty()
+                ? Optional.of(denyWithoutRule)
+                : Optional.empty();
+    }
+
+    Filter authorize(Policy.Authorize policy, CoreRoute route) {
+        AccessCondition decision = decisions.computeIfAbsent(policy.name(), name -> AccessCondition.of(policy.rule()));
+        Optional<Policy.Authenticate> who =
+                gateway.policies(route.policies(), Policy.Authenticate.class).stream().findFirst();
+        return authorize.computeIfAbsent(
+                List.of(policy.name(), who.map(Policy::name).orElse("")),
+                name -> new AuthorizeFilter(decision, who.map(this::authenticator), identityFields(route.policies())));
+    }
+
+    Optional<Filter> referer(CoreRoute route) {
+        if (route.targets().length == 0) {
+            return Optional.empty();
+        }
+        return referers.computeIfAbsent(
+                hostCredentials.policies(route.hosts()),
+                asked -> RefererFilter.of(gateway.policies(List.copyOf(asked), Policy.Authenticate.class)));
+    }
+
+    AuthenticateFilter authenticator(Policy.Authenticate policy) {
+        return authenticate.computeIfAbsent(
+                policy.name(), name -> AuthenticateFilter.of(policy, consumers, ports, authentication));
+    }
+
+    /** The filter that strips credentials meant for other routes of these hosts. Shared by routes with the same policies. */
+    Optional<Filter> withheld(CoreRoute route) {
+        if (route.targets().length == 0) {
+            return Optional.empty();
+        }
+        Set<String> asked = hostCredentials.policies(route.hosts());
+        if (asked.isEmpty()) {
+            return Optional.empty();
+        }
+        Policy.Authenticate own = gateway.policies(route.policies(), Policy.Authenticate.class).stream()
+                .findFirst()
+                .orElse(null);
+        Set<String> key = new LinkedHashSet<>(asked);
+        key.add(own == null ? "" : "own " + own.name());
+        Optional<Filter> known = withholding.get(key);
+        if (known == null) {
+            Map<Policy.Authenticate, AuthenticateFilter> others = new LinkedHashMap<>();
+            gateway.policies(List.copyOf(asked), Policy.Authenticate.class)
+                    .forEach(policy -> others.put(policy, authenticator(policy)));
+            known = StripOtherCredentialsFilter.of(own, others);
+            withholding.put(key, known);
+        }
+        return known;
+    }
+
+}

@@ -1,0 +1,24 @@
+package io.weir.node.auth.external;
+
+import io.weir.config.model.Policy;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * Asks a server that speaks Envoy's external authorization protocol about each request.
+ *
+ * @param maxBodyBytes 0 if the server gets no body
+ * @param context sent with each request as {@code context_extensions}
+ */
+public record ExtAuthzPolicy(
+        String name,
+        String upstream,
+        Duration timeout,
+        boolean admitsWhenDown,
+        int maxBodyBytes,
+        Map<String, String> context)
+        implements Policy {
+    public ExtAuthzPolicy {
+        context = Map.copyOf(context);
+    }
+}

@@ -1,0 +1,21 @@
+package io.weir.node.websocket;
+
+import io.weir.config.model.Policy;
+import java.time.Duration;
+
+/**
+ * Controls WebSocket upgrades.
+ *
+ * @param allowed if false, upgrades get 403 and the timeouts are unused
+ * @param idle time without a byte in either direction
+ * @param lifetime counted from the 101 response; {@link Duration#ZERO} for unlimited
+ */
+public record WebSocketPolicy(String name, boolean allowed, Duration idle, Duration lifetime) implements Policy {
+    /** The default idle timeout. */
+    public static final Duration IDLE = Duration.ofMinutes(5);
+
+    /** Rejects all upgrades. */
+    public static WebSocketPolicy none(String name) {
+        return new WebSocketPolicy(name, false, IDLE, Duration.ZERO);
+    }
+}

@@ -1,0 +1,36 @@
+package io.weir.node.websocket;
+
+import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.MappingReader;
+import io.weir.node.websocket.WebSocketPolicy;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Reads {@code websocket}. */
+final class WebSocketPolicyReader {
+    private static final String EXPECTED = "false, or a mapping such as { idle: 5m, lifetime: 24h }";
+    private static final Duration MIN_IDLE = Duration.ofMillis(100);
+
+    private WebSocketPolicyReader() {}
+
+    /** Empty if the policy is of another kind. */
+    static Optional<WebSocketPolicy> read(String name, MappingReader fields) {
+        if (!(fields.tree("websocket") instanceof SyntaxNode.Scalar word)) {
+            return fields.child("websocket", EXPECTED).map(policy -> bounds(name, policy));
+        }
+        if (!word.text().equals("false")) {
+            fields.mistake("websocket", "is " + word.kind(), EXPECTED);
+        }
+        return Optional.of(WebSocketPolicy.none(name));
+    }
+
+    private static WebSocketPolicy bounds(String name, MappingReader fields) {
+        WebSocketPolicy policy = new WebSocketPolicy(
+                name,
+                true,
+                fields.duration("idle", WebSocketPolicy.IDLE, MIN_IDLE),
+                fields.duration("lifetime", Duration.ZERO, Duration.ZERO));
+        fields.end();
+        return policy;
+    }
+}
