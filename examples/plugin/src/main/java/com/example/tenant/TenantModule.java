@@ -10,10 +10,10 @@ import io.weir.policy.api.Stage;
 import java.util.List;
 import java.util.Set;
 
-/** The policy {@code tenant}: takes the customer from the host name, and rejects suspended ones. */
+/** The policy {@code tenant}: takes the customer from the host name, rejects suspended ones, and counts requests. */
 public final class TenantModule implements PolicyModule {
     /** The settings. A record, because Weir compares policies to find what a change affects. */
-    record Tenant(String name, String domain, Set<String> suspended) implements Policy {}
+    record Tenant(String name, String domain, Set<String> suspended, int daily) implements Policy {}
 
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -26,12 +26,13 @@ public final class TenantModule implements PolicyModule {
     private static Tenant read(String name, MappingReader fields) {
         String domain = fields.required("domain", ValueParsers::hostPattern, "a domain such as example.com", "");
         List<String> suspended = fields.words("suspended", "a tenant's name", ValueParsers::name);
+        int daily = fields.integer("daily", 0, 1, 1_000_000);
         fields.end();
-        return new Tenant(name, domain, Set.copyOf(suspended));
+        return new Tenant(name, domain, Set.copyOf(suspended), daily);
     }
 
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
-        filters.perPolicy(Stage.PROTECT, Tenant.class, TenantFilter::new);
+        filters.perPolicy(Stage.PROTECT, Tenant.class, policy -> new TenantFilter(policy, gateway.clusterState(policy)));
     }
 }

@@ -2,6 +2,7 @@ package com.example.tenant;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.policy.api.testkit.PolicyTester;
 import io.weir.policy.api.testkit.TestExchange;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class TenantTest {
     private final PolicyTester policy =
-            new PolicyTester(new TenantModule(), "tenant: { domain: example.com, suspended: [late] }");
+            new PolicyTester(new TenantModule(), "tenant: { domain: example.com, suspended: [late], daily: 2 }");
 
     @Test
     void theBackendGetsTheTenantOfTheHost() {
@@ -21,6 +22,14 @@ class TenantTest {
     void othersAreRejected() {
         assertEquals(403, policy.request("GET", "/", "Host: late.example.com").status());
         assertEquals(404, policy.request("GET", "/", "Host: acme.example.org").status());
+    }
+
+    @Test
+    void eachTenantHasItsRequestsOfTheDay() {
+        policy.request("GET", "/", "Host: acme.example.com");
+        policy.request("GET", "/", "Host: acme.example.com");
+        assertEquals(429, policy.request("GET", "/", "Host: acme.example.com").status());
+        assertTrue(policy.request("GET", "/", "Host: other.example.com").isForwarded());
     }
 
     @Test

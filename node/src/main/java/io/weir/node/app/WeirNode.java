@@ -1,5 +1,9 @@
 package io.weir.node.app;
 
+import java.time.InstantSource;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.policystate.ClusterPolicyStates;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.node.auth.ReplayDetector;
@@ -428,7 +432,7 @@ final class WeirNode implements RejoinLoop.Node {
         providers.registerMetrics(telemetry);
         EndpointStatuses statuses = new EndpointStatuses();
         control.cache.openPeers(settings.cluster(), own.system(), dataPlane, statuses);
-        SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(statuses, control.endpoints(), certificates, backendTls, secrets, files, CryptoWorkers.start(), NodeServices.NONE.with(Limiters.class, control.limits).with(SessionService.class, control.sessions).with(Revocations.class, control.revocations.index()).with(HttpCalls.class, calls).with(IdentityProviders.class, providers).with(ReplayDetector.class, control.replays).with(Caches.class, control.cache.caches()).with(ConcurrencyLimits.class, control.concurrency.limits()).with(StoredConsumers.class, control.consumers)));
+        SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(statuses, control.endpoints(), certificates, backendTls, secrets, files, CryptoWorkers.start(), NodeServices.NONE.with(Limiters.class, control.limits).with(SessionService.class, control.sessions).with(Revocations.class, control.revocations.index()).with(HttpCalls.class, calls).with(IdentityProviders.class, providers).with(ReplayDetector.class, control.replays).with(Caches.class, control.cache.caches()).with(ConcurrencyLimits.class, control.concurrency.limits()).with(StoredConsumers.class, control.consumers).with(PolicyStates.class, new ClusterPolicyStates(ClusterLog.get(own.system()), control.limits, InstantSource.system()))));
         GatewayStager stager = new GatewayStager(
                 certificates,
                 compiler,

@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.policystate.ExpiringValues;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
@@ -33,7 +34,8 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
 
     /** Rows of consumers are larger than those of counts. */
     static int size(String table) {
-        return table.startsWith(Change.UNFOLLOWED) ? 10_000 : 2_000;
+        if (table.equals(ExpiringValues.TABLE)) { return 200; } // of up to 4 KiB
+return table.startsWith(Change.UNFOLLOWED) ? 10_000 : 2_000;
     }
 
     static TablePage of(String table, byte[] from, List<Row> rows) {
@@ -88,7 +90,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
             return new RestoreReport.Rows(
                     0, 0, 0, excess > 0 ? 1 : 0, Math.max(0, excess), excess < 0 ? 1 : 0, 0, List.of());
         }
-        if (!StoredConsumers.isConsumer(key)) {
+        if (!table.equals(StoredConsumers.TABLE) || !StoredConsumers.isConsumer(key)) {
             return RestoreReport.Rows.NONE;
         }
         int added = before.length == 0 ? 1 : 0;

@@ -1,5 +1,7 @@
 package io.weir.node.routing;
 
+import io.weir.node.state.PolicyStates;
+import io.weir.policy.api.ClusterState;
 import io.weir.node.sessions.SessionService;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.NodeServices;
@@ -143,8 +145,9 @@ public GatewayConfig configuration() {
         return new BoundedWork(ports.workers(), AT_ONCE, maxWaiting);
     }
 
-    @Override
-    public Caches caches() {
+    @Override public ClusterState clusterState(Policy policy) { return service(PolicyStates.class).of(policy); }
+
+@Override public Caches caches() {
         return service(Caches.class);
     }
 

@@ -3,6 +3,9 @@ package io.weir.node.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.time.ZoneOffset;
+import java.time.LocalDate;
+import java.util.stream.IntStream;
 import io.weir.config.model.Policy;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Jars;
@@ -34,10 +37,10 @@ class ProcessPluginTest {
             """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
-            policies: [{ name: customers, tenant: { domain: example.com, suspended: [late] } }]
+            policies: [{ name: customers, tenant: { domain: example.com, suspended: [late], daily: 20 } }]
             routes: [{ name: all, policies: [customers], respond: { body: hello } }]
             """;
-    private static final String BAD_DOCUMENT = DOCUMENT.replaceFirst("tenant: .*] }", "bad: {}");
+    private static final String BAD_DOCUMENT = DOCUMENT.replaceFirst("tenant: .*20 }", "bad: {}");
     private static final String BAD =
             """
             import io.weir.config.parse.PolicyKind;
@@ -76,14 +79,15 @@ class ProcessPluginTest {
     void pluginsRunOnNodesThatHaveTheSameJars() throws Exception {
         Path example = buildExample();
         for (int node = 0; node < 2; node++) {
-            Files.copy(example, buildBad(node).resolveSibling("tenant.jar"));
-        }
+            Files.copy(example, buildBad(node).resolveSibling("tenant.jar")); }
         assertThat(tool("schema", "--plugins", plugins(0).toString())).contains("\"tenant\"", "\"suspended\"");
         try (ProcessCluster cluster = ProcessCluster.start(
-                folder, 2, DOCUMENT, "0:weir.plugins.dir=" + plugins(0), "1:weir.plugins.dir=" + plugins(1))) {
+                folder, 3, DOCUMENT, "0:weir.plugins.dir=" + plugins(0), "2:weir.plugins.dir=" + plugins(0),  "1:weir.plugins.dir=" + plugins(1))) {
             assertThat(get(cluster, "acme.example.com", "/").body()).isEqualTo("hello");
             assertThat(get(cluster, "late.example.com", "/").status()).isEqualTo(403);
-            assertThat(cluster.tryPut(0, DOCUMENT.replace("domain:", "domian:")).body())
+            LocalDate day = LocalDate.now(ZoneOffset.UTC);
+assertThat(admitted(cluster, 0, 1, 2)).isEqualTo(12);
+assertThat(cluster.tryPut(0, DOCUMENT.replace("domain:", "domian:")).body())
                     .contains("domian");
             assertThat(cluster.tryPut(0, BAD_DOCUMENT).body()).contains("bad.jar", "is missing or different on node-");
 
@@ -91,6 +95,8 @@ class ProcessPluginTest {
             Files.copy(
                     plugins(0).resolve("bad.jar"), plugins(1).resolve("bad.jar"), StandardCopyOption.REPLACE_EXISTING);
             cluster.startAgain(1);
+long rest = admitted(cluster, 1, 2, 0);
+assertThat(rest).isBetween(8L, day.equals(LocalDate.now(ZoneOffset.UTC)) ? 8L : 12L);
             cluster.configure(BAD_DOCUMENT);
 
             assertThat(get(cluster, "a", "/throw").body())
@@ -119,7 +125,16 @@ class ProcessPluginTest {
                 .withMessageContainingAll("library.jar", "no policy module");
     }
 
-    private Path plugins(int node) {
+    /** Of four requests at each node. */
+private static long admitted(ProcessCluster cluster, int... nodes) {
+return IntStream.of(nodes).flatMap(node -> IntStream.of(node, node, node, node)).filter(node -> {
+try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
+return client.send("GET / HTTP/1.1\r\nHost: busy.example.com\r\n\r\n").answer().status() == 200;
+}
+}).count();
+}
+
+private Path plugins(int node) {
         return folder.resolve("plugins-" + node);
     }
 
@@ -185,7 +200,7 @@ class ProcessPluginTest {
                     .sorted(Comparator.reverseOrder())
                     .forEach(path -> path.toFile().delete());
         }
-        assertThat(Files.readString(folder.resolve("maven.log"))).contains("Tests run: 3, Failures: 0, Errors: 0");
+        assertThat(Files.readString(folder.resolve("maven.log"))).contains("Tests run: 4, Failures: 0, Errors: 0");
         assertThat(status).isZero();
         return project.resolve("target/tenant.jar");
     }

@@ -1,5 +1,8 @@
 package io.weir.node.testkit;
 
+import java.time.InstantSource;
+import io.weir.policy.api.testkit.LocalState;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.state.NodeServices;
 import io.weir.policy.api.Caches;
 import io.weir.node.auth.ReplayDetector;
@@ -101,7 +104,7 @@ public final class FakePorts {
             HostResolver resolver,
             Certificates certificates,
             BackendTls.Compiler backendTls) {
-        return new CompilerPorts(statuses, resolver, certificates, backendTls, NO_SECRETS, new ConfigFiles(Path.of("")), Runnable::run, NodeServices.NONE.with(Limiters.class, limiters).with(SessionService.class, NO_SESSIONS).with(Revocations.class, Revocations.NONE).with(HttpCalls.class, FakePorts::nobodyThere).with(IdentityProviders.class, new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS)).with(ReplayDetector.class, new LocalReplays()).with(Caches.class, new CacheStores()).with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {})).with(StoredConsumers.class, StoredConsumers.NONE));
+        return new CompilerPorts(statuses, resolver, certificates, backendTls, NO_SECRETS, new ConfigFiles(Path.of("")), Runnable::run, NodeServices.NONE.with(PolicyStates.class, policy -> new LocalState(InstantSource.system())).with(Limiters.class, limiters).with(SessionService.class, NO_SESSIONS).with(Revocations.class, Revocations.NONE).with(HttpCalls.class, FakePorts::nobodyThere).with(IdentityProviders.class, new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS)).with(ReplayDetector.class, new LocalReplays()).with(Caches.class, new CacheStores()).with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {})).with(StoredConsumers.class, StoredConsumers.NONE));
     }
 
     /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */

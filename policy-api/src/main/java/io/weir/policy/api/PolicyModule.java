@@ -54,7 +54,10 @@ public interface PolicyModule extends PolicyKind.Provider {
         /** A new queue for work that takes too long for an event loop. */
         BoundedWork workers(int maxWaiting);
 
-        /** The result of {@link #openCaches}. */
+        /** What all nodes share for this policy. It outlives revisions and restarts. */
+ClusterState clusterState(Policy policy);
+
+/** The result of {@link #openCaches}. */
         Caches caches();
 
         /** The headers in which backends get the client's identity. */

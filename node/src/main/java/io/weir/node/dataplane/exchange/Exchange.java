@@ -1,5 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import io.netty.buffer.ByteBuf;
 import io.weir.config.formation.OtlpSettings;
 import io.weir.config.model.Importance;
@@ -1126,7 +1128,22 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         return task -> loop.events().execute(() -> runForPlugin(task, caller, began));
     }
 
-    /** @param began tells the request from a later one of this object */
+    @Override
+public <T> Filter.Outcome await(CompletionStage<T> work, Function<T, Filter.Outcome> then) {
+if (work instanceof CompletableFuture<T> future && future.isDone() && !future.isCompletedExceptionally()) { return then.apply(future.join()); }
+Executor own = loop();
+long began = record.startNanos;
+work.whenComplete((result, failure) -> own.execute(() -> {
+if (phase == Phase.AWAIT && began == record.startNanos) {
+try {
+resume(failure == null ? then.apply(result) : deny(DataPlaneProblems.UNDECIDED));
+} catch (RuntimeException e) { failed(e); }
+}
+}));
+return Filter.Outcome.WAIT;
+}
+
+/** @param began tells the request from a later one of this object */
     private void runForPlugin(Runnable task, PluginCall caller, long began) {
         try {
             task.run();

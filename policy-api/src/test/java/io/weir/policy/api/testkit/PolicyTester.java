@@ -1,5 +1,7 @@
 package io.weir.policy.api.testkit;
 
+import java.time.InstantSource;
+import io.weir.policy.api.ClusterState;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
@@ -59,6 +61,7 @@ public final class PolicyTester {
     private final class Setup implements PolicyModule.Filters, PolicyModule.Gateway {
         private final GatewayConfig configuration;
         private final RouteRules route;
+private final ClusterState state = new LocalState(InstantSource.system());
 
         Setup(GatewayConfig configuration) {
             this.configuration = configuration;
@@ -98,8 +101,9 @@ public final class PolicyTester {
             return new BoundedWork(Runnable::run, 1, maxWaiting);
         }
 
-        @Override
-        public Caches caches() {
+        @Override public ClusterState clusterState(Policy policy) { return state; }
+
+@Override public Caches caches() {
             return Caches.NONE;
         }
 
