@@ -56,14 +56,6 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     /** Due probes are started together, at most this often. */
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
 
-    private static final Duration LOAD_INTERVAL = Duration.ofMillis(200);
-
-    /** Lengthens the interval in large clusters, so that a node sends at most 50 loads a second. */
-    private static final Duration LOAD_INTERVAL_PER_PEER = Duration.ofMillis(20);
-
-    /** For a load that is only shown in reports. */
-    private static final Duration REPORTED_LOAD_INTERVAL = Duration.ofSeconds(1);
-
     private static final Duration OUTLIER_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DIGEST_INTERVAL = Duration.ofSeconds(10);
     private static final int RESTING_DIGEST_INTERVALS = 6;
@@ -80,14 +72,11 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     /** Upstreams that have changed since the last verdicts. */
     private final Set<String> unjudged = new HashSet<>();
 
-    /** The endpoints that have requests of this node. */
-    private final Set<WatchedEndpoint> busy = new HashSet<>();
-
     private final HealthGossip gossip;
     private final OutlierDetection outliers;
     private final OnDemandTask outlierTimer;
     private final OnDemandTask probeTimer;
-    private final OnDemandTask loadTimer;
+    private final LoadReports loads;
     private final OnDemandTask digestTimer;
     private Map<String, ActorRef<HealthMessage>> peers = Map.of();
     private long repairs;
@@ -96,17 +85,11 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private Map<String, String> zones = Map.of();
     private Set<String> drained = Set.of();
 
-    /** The keys of the endpoints that had requests of any node in the last loads. */
-    private Set<String> loaded = Set.of();
-
     private Snapshot snapshot = Snapshot.EMPTY;
 
     private boolean observationsChanged;
     private boolean concluding;
-    private boolean decidesByLoad;
-
     private long probedNanos = System.nanoTime();
-    private long nextLoadNanos = System.nanoTime();
     private HealthView judgedBy = new HealthView(Map.of(), Set.of(), Set.of());
 
     /** @param endpoints the same array while they are unchanged */
@@ -128,9 +111,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         outliers = new OutlierDetection(self, this::send);
         outlierTimer = Periodic.onDemand(context, "health-outliers", OUTLIER_INTERVAL, Tick.OUTLIERS);
         probeTimer = Periodic.onDemand(context, "health-probes", PROBE_INTERVAL, Tick.PROBES);
-        loadTimer = Periodic.onDemand(context, "health-load", LOAD_INTERVAL, Tick.LOAD);
+        loads = new LoadReports(self, gossip, healthResults, watched::get, Periodic.onDemand(context, "health-load", LoadReports.INTERVAL, Tick.LOAD));
         digestTimer = Periodic.onDemand(context, "health-digest", DIGEST_INTERVAL, Tick.DIGEST);
-        ports.observations().onInFlightChange(loadTimer::wake);
+        ports.observations().onInFlightChange(loads::wake);
         ActorRef<HealthCommand> me = context.getSelf();
         Members.onChange(context.getSystem(), () -> me.tell(new HealthCommand.MembersChanged()));
         membersChanged();
@@ -183,18 +166,12 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         }
     }
 
-    private void collectLoad() {
-        long now = System.nanoTime();
-        if (now - nextLoadNanos < 0) {
-            loadTimer.wakeAfter(Duration.ofNanos(nextLoadNanos - now));
-            return;
-        }
-        long min = decidesByLoad ? 0 : REPORTED_LOAD_INTERVAL.toNanos();
-        nextLoadNanos = now + Math.max(min, LOAD_INTERVAL_PER_PEER.toNanos() * peers.size());
-
-        ActorRef<HealthCommand> me = getContext().getSelf();
-        ports.observations().collect(all -> me.tell(new HealthCommand.Observed(all)));
-    }
+private void collectLoad() {
+if (loads.isDue(peers.size(), System.nanoTime())) {
+ActorRef<HealthCommand> me = getContext().getSelf();
+ports.observations().collect(all -> me.tell(new HealthCommand.Observed(all)));
+}
+}
 
     private void findOutliers() {
         long now = System.nanoTime();
@@ -294,19 +271,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             WatchedEndpoint endpoint = watched.get(HealthView.key(status.upstream(), status.endpoint()));
             UpstreamPlan upstream = snapshot.upstreams().get(status.upstream());
             if (endpoint != null && upstream != null) {
-                boolean balances = upstream.model().balance().looksAtLoad();
-                endpoint.setInFlight(observation.inFlight(), balances ? observation.lasting() : 0);
-                busy.add(endpoint);
-                if (balances && observation.lasting() < observation.inFlight()) {
-                    loadTimer.wake(); // they may last without a further change
-                }
+loads.observed(endpoint, upstream, observation);
             }
             if (observation.sample().requests() > 0) {
                 outliers.observed(status, observation.sample());
                 outlierTimer.wake();
             }
         });
-        broadcastLoad();
+        loads.publish();
         long now = System.nanoTime();
         for (UpstreamPlan upstream : snapshot.upstreams().values()) {
             Shares.reasons(upstream, now)
@@ -321,7 +293,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         } else if (gossip.onMessage(message)) {
             changed();
         } else if (message instanceof NodeLoad) {
-            applyLoads();
+            loads.apply();
         }
     }
 
@@ -347,16 +319,13 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         gossip.onMembers(Members.ids(view.all()), reachable);
         probeTimer.wake();
         digestTimer.wake();
-        applyLoads();
+        loads.apply();
         changed();
     }
 
     private void watch(Snapshot next) {
         snapshot = next;
-        decidesByLoad = next.upstreams().values().stream()
-                .anyMatch(upstream ->
-                        upstream.findsOutliers() || upstream.model().balance().looksAtLoad());
-
+loads.watch(next);
         // The keys of the upstreams that have changed, before and now.
         Set<String> before = new HashSet<>();
         Set<String> current = new HashSet<>();
@@ -397,7 +366,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             return;
         }
         startDueProbes();
-        applyLoads();
+        loads.apply();
         observationsChanged = true;
         changed();
     }
@@ -431,7 +400,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         for (String key : keys) {
             WatchedEndpoint endpoint = Objects.requireNonNull(watched.remove(key));
             verdicts.remove(key);
-            busy.remove(endpoint);
+            loads.forget(endpoint);
             endpoint.plan().status().setRemoteInFlight(0);
             endpoint.plan().status().setInFlight(0);
             byAddress.put(addressKey(endpoint.plan()), endpoint.status());
@@ -460,46 +429,6 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             }
         });
         gossip.publish(now);
-    }
-
-    private void broadcastLoad() {
-        Map<String, Integer> inFlight = new TreeMap<>();
-        Map<String, Integer> lasting = new TreeMap<>();
-        busy.removeIf(endpoint -> endpoint.inFlight() <= 0 && endpoint.lasting() <= 0);
-        for (WatchedEndpoint endpoint : busy) {
-            if (endpoint.inFlight() > 0) {
-                inFlight.put(endpoint.key(), endpoint.inFlight());
-            }
-            if (endpoint.lasting() > 0) {
-                lasting.put(endpoint.key(), endpoint.lasting());
-            }
-        }
-        boolean balances = snapshot.upstreams().values().stream()
-                .anyMatch(upstream -> upstream.model().balance().looksAtLoad());
-        gossip.publishLoad(healthResults.viewHash(), inFlight, lasting, balances);
-        applyLoads();
-    }
-
-    private void applyLoads() {
-        List<NodeLoad> loads = gossip.loads();
-        healthResults.loads(loads);
-        Set<String> before = loaded;
-        loaded = loads.stream()
-                .flatMap(load -> load.inFlight().keySet().stream())
-                .collect(Collectors.toSet());
-        Stream.concat(before.stream(), loaded.stream())
-                .flatMap(key -> Stream.ofNullable(watched.get(key)))
-                .forEach(endpoint -> {
-                    String key = endpoint.key();
-                    int all = 0;
-                    int elsewhere = 0;
-                    for (NodeLoad load : loads) {
-                        all += load.inFlight().getOrDefault(key, 0);
-                        elsewhere += load.node().equals(self) ? 0 : load.lastingAt(key);
-                    }
-                    endpoint.plan().status().setRemoteInFlight(elsewhere);
-                    endpoint.plan().status().setInFlight(all);
-                });
     }
 
     private void updateStatus() {
@@ -548,7 +477,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         next.forEach((key, verdict) -> Objects.requireNonNull(watched.get(key)).setStatus(verdict));
         verdicts.putAll(next);
         healthResults.verdicts(snapshot, verdicts, view);
-        loadTimer.wake();
+        loads.wake();
         log.update(verdicts, now);
     }
 

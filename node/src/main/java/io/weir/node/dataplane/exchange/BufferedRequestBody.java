@@ -164,7 +164,7 @@ final class BufferedRequestBody implements RequestBody {
                 exchange.request.headers().contentLength(),
                 exchange.bodyReader().data());
         if (known == null ? soFar > max : known.length > max) {
-            return exchange.deny(DataPlaneProblems.BODY_TOO_LARGE);
+            return exchange.context.deny(DataPlaneProblems.BODY_TOO_LARGE);
         }
         if (known != null) {
             return Filter.Outcome.CONTINUE;
@@ -196,7 +196,7 @@ final class BufferedRequestBody implements RequestBody {
     private Filter.Outcome take(WholeBody whole) {
         Problem problem = whole.problem();
         if (problem != null) {
-            return exchange.deny(problem);
+            return exchange.context.deny(problem);
         }
         replace(whole.bytes());
         return Filter.Outcome.CONTINUE;

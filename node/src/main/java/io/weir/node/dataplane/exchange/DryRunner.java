@@ -252,7 +252,7 @@ public final class DryRunner {
             return plan == null
                     ? null
                     : plan.with(
-                            filters.wrap(plan.filters(), context -> inPlaceOfForwarding((Exchange) context)),
+                            filters.wrap(plan.filters(), context -> inPlaceOfForwarding(((ExchangeContext) context).exchange)),
                             SecretHeaders.NONE);
         }
 
@@ -262,7 +262,7 @@ public final class DryRunner {
             }
             options = options(forward);
             if (limits.isPresent()) {
-                exchange.upstream().admission().explain(exchange, options::add);
+                exchange.context.upstream().admission().explain(exchange.context, options::add);
             }
             if (limits.isEmpty()) {
                 upstream = String.join(", ", branches.isEmpty() ? forward.describe() : branches)
@@ -276,13 +276,13 @@ public final class DryRunner {
         }
 
         private Filter.Outcome describe(Exchange exchange) {
-            UpstreamPlan target = exchange.upstream();
+            UpstreamPlan target = exchange.context.upstream();
             upstream = target.name();
             avoided = avoided(target);
             exchange.changes.applyRouteEdits();
-            EndpointPlan chosen = exchange.propose(target);
+            EndpointPlan chosen = exchange.context.propose(target);
             if (chosen == null) {
-                return exchange.deny(DataPlaneProblems.NO_ENDPOINT);
+                return exchange.context.deny(DataPlaneProblems.NO_ENDPOINT);
             }
             endpoint = chosen.id();
             HeadBuffer head = new HeadBuffer();
@@ -299,7 +299,7 @@ public final class DryRunner {
         }
 
         private Filter.Outcome stop(Exchange exchange) {
-            exchange.response().send(204, "", new byte[0]);
+            exchange.response.send(204, "", new byte[0]);
             return Filter.Outcome.RESPONDED;
         }
 

@@ -112,7 +112,7 @@ final class EndpointWait {
             queues.put(
                     status,
                     slots.await(
-                            endpoint, exchange, exchange.loop.events(), admission -> onAdmission(status, admission)));
+                            endpoint, exchange.context, exchange.loop.events(), admission -> onAdmission(status, admission)));
         }
     }
 

@@ -73,9 +73,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of one request and its response ({@code docs/architecture.md}). Reads the head, routes, runs
- * filters and sends local responses; {@link Forwarder} handles the upstream. Reused; confined to its loop.
+ * filters and sends local responses; {@link Forwarder} handles the upstream, and filters see an {@link ExchangeContext}. Reused; confined to its loop.
  */
-public final class Exchange implements CoreContext, FilterContext.Background, Routing.Sessions {
+public final class Exchange {
     /** See docs/errors.md. */
     public static final Problem TOO_MANY_CONNECTIONS = DataPlaneProblems.TOO_MANY_CONNECTIONS;
 
@@ -93,11 +93,6 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
     @Nullable
     CredentialLifetime credentialLifetime;
 
-    private long extraWaitNanos;
-
-    /** Cancelled at the end, so that it does not keep an abandoned request in memory. */
-    private @Nullable Future<?> delay;
-
     @Nullable
     Exchange nextIdentified;
 
@@ -112,6 +107,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
     final ExchangeRecord record = new ExchangeRecord();
     final GrpcCall call = new GrpcCall();
     final RequestId requestId = new RequestId();
+final ExchangeContext context;
     /** Empty before the request is routed, and after {@link #releaseRevision}. */
     Snapshot snapshot = Snapshot.EMPTY;
 
@@ -119,28 +115,15 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
     PreparedRoute preparedRoute;
 
     boolean webSocket;
-    long tunnelIdleNanos;
-    long tunnelLifetimeNanos;
-
-    private final RouteMatch match = new RouteMatch();
+    final RouteMatch match = new RouteMatch();
     private final LoopExchanges traffic;
     private final RequestParser parser;
     private final Forwarder forwarding;
     private final @Nullable RequestTrace reusedTrace;
     private final BodyReader body = new BodyReader();
-    private final HeldSlots slots = new HeldSlots();
     private final StoredResponseSender serving = new StoredResponseSender(this);
     private @Nullable ClientStream client;
     private Phase phase = Phase.DONE;
-    private @Nullable Identity identity;
-    private @Nullable Problem denied;
-    private @Nullable UpstreamPlan target;
-    private @Nullable String stuckTo;
-    private @Nullable PluginCall plugin;
-
-    @Nullable
-    Consumer<ParsedResponse> headListener;
-
     private int nextFilter;
     /** How many requests this one counts as in the heap. */
     private int weight;
@@ -160,6 +143,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
     Exchange(LoopExchanges traffic) {
         this.loop = traffic.loop();
         this.traffic = traffic;
+this.context = new ExchangeContext(this, traffic);
         this.parser = RequestParser.acceptingHiddenParents(request);
         this.forwarding = new Forwarder(this, traffic);
         OtlpSettings.Sampling sampling = loop.recorder().sampling();
@@ -176,17 +160,10 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         call.clear();
         forwarding.clear();
         serving.clear();
+context.clear();
         snapshot = Snapshot.EMPTY;
         preparedRoute = null;
-        identity = null;
-        denied = null;
-        target = null;
-        stuckTo = null;
-        plugin = null;
-        headListener = null;
         webSocket = false;
-        tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
-        tunnelLifetimeNanos = 0;
         background = false;
         expectsContinue = false;
         keepAlive = false;
@@ -280,7 +257,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
     private void beginTrace() {
         if (reusedTrace != null) {
             reusedTrace.begin(decided ? request : null, client().peer().trusted());
-            reusedTrace.secure = decided ? isSecure() : client().peer().secure();
+            reusedTrace.secure = decided ? context.isSecure() : client().peer().secure();
             record.trace = reusedTrace;
         }
     }
@@ -293,9 +270,9 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         }
     }
 
-    private void failed(RuntimeException e) {
-        if (plugin != null && phase == Phase.AWAIT) {
-            resume(plugin.failed(this, e));
+    void failed(RuntimeException e) {
+        if (context.plugin != null && phase == Phase.AWAIT) {
+            resume(context.plugin.failed(context, e));
             return;
         }
         LOG.error("a request failed with an unexpected error", e);
@@ -386,7 +363,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             respondWithProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
             return;
         }
-        plan = snapshot.routing().branchOfSession(plan, this);
+        plan = snapshot.routing().branchOfSession(plan, context);
         record.route = plan;
         preparedRoute = traffic.preparedRoute(plan);
         if (record.trace != null) {
@@ -397,7 +374,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             respondWithProblem(handshake);
         } else if (!traffic.hasMemory()) {
             respondWithProblem(retryLater(DataPlaneProblems.LOW_MEMORY));
-        } else if (loop.shedder().isAlert() && !loop.admitsRequest(importance())) {
+        } else if (loop.shedder().isAlert() && !loop.admitsRequest(context.importance())) {
             respondWithProblem(retryLater(NodeResources.LOW_CPU));
         } else {
             accepted = true;
@@ -432,16 +409,9 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         }
     }
 
-    @Override
-    public @Nullable ClientTls tls() {
-        TlsConnection tls = client().tls();
-        return tls == null ? null : tls.client();
-    }
 
-    @Override
-    public boolean isSecure() {
-        return client().peer().secure() || request.isSecure();
-    }
+
+
 
     private void runFilters() {
         Filter[] filters = route().filters();
@@ -451,7 +421,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
                 record.trace.enter(nextFilter < filters.length ? filters[nextFilter].phase() : "");
             }
             Filter.Outcome outcome = nextFilter < filters.length
-                    ? filters[nextFilter++].onRequest(this)
+                    ? filters[nextFilter++].onRequest(context)
                     : held.collect(Integer.MAX_VALUE, () -> resume(Filter.Outcome.CONTINUE));
             if (!passes(outcome)) {
                 return;
@@ -477,11 +447,11 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             return true;
         }
         admitted = true;
-        if (passes(upstream().admission().onRequest(this))) {
+        if (passes(context.upstream().admission().onRequest(context))) {
             return true;
         }
-        record.onHold = upstream().admission().isOnHold();
-        long total = route().overrides().timeouts(upstream().model()).total().toNanos();
+        record.onHold = context.upstream().admission().isOnHold();
+        long total = route().overrides().timeouts(context.upstream().model()).total().toNanos();
         long end = Math.min(call.deadline(), total == 0 ? Long.MAX_VALUE : record.startNanos + total);
         if (phase == Phase.AWAIT && end != Long.MAX_VALUE) {
             client().setDeadline(end);
@@ -500,9 +470,9 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             sendContinue();
             client().resume();
         } else {
-            client().setDeadline(System.nanoTime() + AWAIT_NANOS + extraWaitNanos);
+            client().setDeadline(System.nanoTime() + AWAIT_NANOS + context.extraWaitNanos);
         }
-        extraWaitNanos = 0;
+        context.extraWaitNanos = 0;
     }
 
     void continueWith(Runnable then) {
@@ -513,8 +483,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         }
     }
 
-    @Override
-    public void resume(Filter.Outcome outcome) {
+    void resume(Filter.Outcome outcome) {
         if (phase != Phase.AWAIT) {
             return;
         }
@@ -523,7 +492,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             return;
         }
         awaited = false;
-        plugin = null;
+        context.plugin = null;
         try {
             enter(Phase.DECIDE);
             if (outcome == Filter.Outcome.RESPONDED) {
@@ -566,11 +535,11 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             return;
         }
         if (own != null) {
-            record.problemType = denied == null ? null : denied.type();
+            record.problemType = context.denied == null ? null : context.denied.type();
             reply(own.status(), own.contentType(), own.body());
             return;
         }
-        Problem problem = denied;
+        Problem problem = context.denied;
         respondWithProblem(problem == null ? DataPlaneProblems.INTERNAL : problem);
     }
 
@@ -585,7 +554,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         } else if (action instanceof Action.Respond fixed) {
             reply(fixed.status(), fixed.contentType(), preparedRoute().fixedBody);
         } else if (action instanceof Action.Redirect redirect) {
-            String location = Objects.requireNonNull(preparedRoute().redirect).fill(this);
+            String location = Objects.requireNonNull(preparedRoute().redirect).fill(context);
             if (location == null) {
                 respondWithProblem(TemplateValueException.ofPath().problem());
                 return;
@@ -594,8 +563,8 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             reply(redirect.status(), "", NOTHING);
         } else if (admit()) {
 
-            if (identity != null && !background) {
-                traffic.identified().enter(this, identity.lifetime());
+            if (context.identity != null && !background) {
+                traffic.identified().enter(this, context.identity.lifetime());
             }
             forwarding.start();
         }
@@ -632,7 +601,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
 
     void respondWithProblem(Problem problem) {
         WatchedResponse watch = response.watched;
-        if (watch != null && problem.status() >= 500 && watch.problem(problem.status(), this)) {
+        if (watch != null && problem.status() >= 500 && watch.problem(problem.status(), context)) {
             replyServed();
             return;
         }
@@ -644,12 +613,12 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
             return;
         }
         Routing routing = (snapshot.revision() > 0 ? snapshot : loop.snapshots().current()).routing();
-        Routing.ErrorPage page = background ? null : routing.errorPage(this, record.route, decided, problem);
+        Routing.ErrorPage page = background ? null : routing.errorPage(context, record.route, decided, problem);
         if (page != null) {
             reply(problem.status(), page.type(), page.body());
             return;
         }
-        reply(problem.status(), ProblemBody.CONTENT_TYPE, ProblemBody.of(problem, ids()));
+        reply(problem.status(), ProblemBody.CONTENT_TYPE, ProblemBody.of(problem, context.ids()));
     }
 
     private void replyToCall(int wouldBe, String message) {
@@ -720,10 +689,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
     /** Returns this object to the pool, unless a pending filter may still call back. */
     private void recycle() {
         setWeight(0);
-        if (delay != null) {
-            delay.cancel(false);
-            delay = null;
-        }
+context.cancelDelay();
         traffic.identified().leave(this);
         held.clear();
         response.live = null; // these may hold a whole body
@@ -735,7 +701,7 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
 
     private void record() {
         response.endWatch();
-        slots.release(record, decided ? body.data() : 0);
+        context.slots.release(record, decided ? body.data() : 0);
         if (background) {
             return;
         }
@@ -745,10 +711,10 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         record.endNanos = System.nanoTime();
         record.head = decided ? request : null;
         record.bytesIn = decided ? body.data() : 0;
-        record.consumer = identity == null ? record.keyOwner : identity.consumer();
+        record.consumer = context.identity == null ? record.keyOwner : context.identity.consumer();
 
-        record.protocol = protocol();
-        record.tls = tls();
+        record.protocol = context.protocol();
+        record.tls = context.tls();
         record.grpcCode = call.code();
         record.callTarget = changes.ownTarget;
         record.requestId = requestId.bytes();
@@ -776,8 +742,8 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
                 }
             }
             case AWAIT -> {
-                if (plugin != null && !held.isAwaited()) {
-                    plugin.timedOut(this);
+                if (context.plugin != null && !held.isAwaited()) {
+                    context.plugin.timedOut(context);
                 }
                 respondWithProblem(
                         held.isAwaited()
@@ -860,31 +826,13 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         return client() instanceof DiscardingClientStream && !isNeededByOthers() && !response.isMeteredWithoutClient();
     }
 
-    @Override
-    public void repeat(Function<FilterContext, Filter.Outcome> instead) {
-        Exchange again = traffic.begin(new DiscardingClientStream(client()));
-        ((DiscardingClientStream) again.client()).serve(again);
-        again.beginAgain(this, instead);
-    }
 
-    @Override
-    public void askPeer(PeerDirectory.CachePeer peer, byte[] question, Duration patience, PeerReplyListener response) {
-        PeerCacheCall call = new PeerCacheCall(traffic, (PeerPlan) peer, question, patience.toNanos(), response);
-        loop.events().execute(call::begin);
-    }
 
-    @Override
-    public void schedule(Duration delay, Runnable then) {
-        PluginCall caller = plugin;
-        long began = record.startNanos;
-        loop.events()
-                .schedule(
-                        caller == null ? then : () -> runForPlugin(then, caller, began),
-                        delay.toNanos(),
-                        TimeUnit.NANOSECONDS);
-    }
 
-    private void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {
+
+
+
+    void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {
         background = true;
         boolean read = parser.parseWhole(RepeatedHead.of(first.request, first.match.isForwardedAsSent()));
         record.startNanos = System.nanoTime();
@@ -900,14 +848,14 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         }
         record.route = plan.name().equals(first.route().name()) ? first.route() : plan; // the same branch
         preparedRoute = traffic.preparedRoute(route());
-        identity = first.identity;
+        context.identity = first.context.identity;
         changes.copy(first.changes);
         client().beginBody(body, request.headers(), changes.refusedTrailers);
         nextFilter = first.nextFilter;
         enter(Phase.AWAIT);
         awaited = true;
         try {
-            resume(instead.apply(this));
+            resume(instead.apply(context));
         } catch (RuntimeException e) {
             failed(e);
         }
@@ -969,18 +917,11 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         return known;
     }
 
-    @Override
-    public RequestHead head() {
-        return request;
-    }
 
-    @Override
-    public RouteMatch match() {
-        return match;
-    }
 
-    @Override
-    public RoutePlan route() {
+
+
+    RoutePlan route() {
         RoutePlan known = record.route;
         if (known == null) {
             throw new IllegalStateException("no route yet");
@@ -988,259 +929,85 @@ public final class Exchange implements CoreContext, FilterContext.Background, Ro
         return known;
     }
 
-    @Override
-    public long nowNanos() {
-        return record.startNanos;
-    }
 
-    @Override
-    public String requestId() {
-        return new String(requestId.bytes(), 0, requestId.length(), StandardCharsets.ISO_8859_1);
-    }
 
-    @Override
-    public CallContext callContext() {
-        return CallContext.of(head(), requestId.header(), requestId(), record.trace);
-    }
 
-    @Override
-    public RequestIds ids() {
-        return new RequestIds(requestId(), record.traceId());
-    }
 
-    @Override
-    public @Nullable Identity identity() {
-        return identity;
-    }
 
-    @Override
-    public void identify(Identity newIdentity) {
-        identity = newIdentity;
-    }
 
-    @Override
-    public boolean isWebSocket() {
-        return webSocket;
-    }
 
-    @Override
-    public void limitTunnel(Duration idle, Duration lifetime) {
-        tunnelIdleNanos = idle.toNanos();
-        tunnelLifetimeNanos = lifetime.toNanos();
-    }
 
-    @Override
-    public @Nullable EndpointPlan propose(UpstreamPlan upstream) {
-        return loop.picker().pick(upstream, this, loop.counters(), 0, (int) loop.random());
-    }
 
-    @Override
-    public @Nullable EndpointPlan endpoint() {
-        return record.endpoint;
-    }
 
-    @Override
-    public void stickTo(String endpointId) {
-        stuckTo = endpointId;
-    }
 
-    @Override
-    public @Nullable String stuckTo() {
-        return stuckTo;
-    }
 
-    @Override
-    public Filter.Outcome injectDelay(long nanos, Runnable then) {
-        record.faultDelayed = true;
-        long left = call.deadline() == Long.MAX_VALUE ? Long.MAX_VALUE : call.deadline() - System.nanoTime();
-        Runnable next = left > nanos ? then : () -> resume(deny(DataPlaneProblems.TOTAL_TIMEOUT));
-        delay = loop.events().schedule(next, Math.min(nanos, left), TimeUnit.NANOSECONDS);
-        extendWait(nanos);
-        return Filter.Outcome.WAIT;
-    }
 
-    @Override
-    public Filter.Outcome injectAbort(Problem problem, @Nullable GrpcCode code) {
-        record.faultAborted = true;
-        call.respondWith(code);
-        return deny(problem);
-    }
 
-    @Override
-    public void releaseAtEnd(Slot slot) {
-        slots.add(slot);
-    }
 
-    @Override
-    public Importance importance() {
-        Optional<Importance> ofRoute = route().overrides().importance();
-        if (ofRoute.isPresent() || identity == null) {
-            return ofRoute.orElse(Importance.NORMAL);
-        }
-        return loop.snapshots()
-                .current()
-                .document()
-                .defaults()
-                .importance()
-                .getOrDefault(identity.consumer().plan(), Importance.NORMAL);
-    }
 
-    @Override
-    public void extendWait(long nanos) {
-        extraWaitNanos = nanos;
-    }
 
-    @Override
-    public void meterResponse(Supplier<ResponseTranslation> meter) {
-        response.meter(meter);
-    }
 
-    @Override
-    public void call(Call grpc) {
-        UnaryCall.begin(this, traffic, grpc, 2);
-    }
 
-    @Override
-    public void addLinesByCacheOutcome(UnaryOperator<String> lines) {
-        UnaryOperator<String> earlier = response.linesByCacheOutcome;
-        response.linesByCacheOutcome =
-                earlier == null ? lines : outcome -> earlier.apply(outcome) + lines.apply(outcome);
-    }
 
-    @Override
-    public void onUpstreamHead(Consumer<ParsedResponse> listener) {
-        headListener = headListener == null ? listener : headListener.andThen(listener);
-    }
 
-    @Override
-    public Filter.Outcome deny(Problem problem) {
-        denied = problem;
-        return Filter.Outcome.RESPONDED;
-    }
 
-    @Override
-    public Executor loop() {
-        PluginCall caller = plugin;
-        if (caller == null) {
-            return loop.events();
-        }
-        long began = record.startNanos;
-        return task -> loop.events().execute(() -> runForPlugin(task, caller, began));
-    }
 
-    @Override
-public <T> Filter.Outcome await(CompletionStage<T> work, Function<T, Filter.Outcome> then) {
-if (work instanceof CompletableFuture<T> future && future.isDone() && !future.isCompletedExceptionally()) { return then.apply(future.join()); }
-Executor own = loop();
-long began = record.startNanos;
-work.whenComplete((result, failure) -> own.execute(() -> {
-if (phase == Phase.AWAIT && began == record.startNanos) {
-try {
-resume(failure == null ? then.apply(result) : deny(DataPlaneProblems.UNDECIDED));
-} catch (RuntimeException e) { failed(e); }
-}
-}));
-return Filter.Outcome.WAIT;
-}
 
-/** @param began tells the request from a later one of this object */
-    private void runForPlugin(Runnable task, PluginCall caller, long began) {
-        try {
-            task.run();
-        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-            if (!caller.equals(plugin) || began != record.startNanos || phase != Phase.AWAIT) {
-                throw e;
-            }
-            resume(caller.failed(this, e));
-        }
-    }
 
-    @Override
-    public void enterPlugin(@Nullable PluginCall call) {
-        plugin = call;
-    }
 
-    @Override
-    public UpstreamRequest request() {
-        return changes;
-    }
 
-    @Override
-    public RequestBody body() {
-        return held;
-    }
 
-    @Override
-    public ClientResponse response() {
-        return response;
-    }
 
-    @Override
-    public Log log() {
-        return record;
-    }
 
-    @Override
-    public Background background() {
-        return this;
-    }
 
-    @Override
-    public UpstreamPlan upstream() {
-        if (target == null) {
-            target = targets().ofSession(this);
-            target = target == null ? targets().pick(this, (int) loop.random()) : target;
-            record.upstream = target.name();
-        }
-        return target;
-    }
 
-    @Override
-    public RoutePlan.WeightedTargets targets() {
-        return route().targets();
-    }
 
-    @Override
-    public void sendTo(UpstreamPlan upstream) {
-        target = upstream;
-        record.upstream = upstream.name();
-    }
 
-    @Override
-    public boolean hasCookieOf(UpstreamPlan upstream) {
-        return loop.picker().hasCookieOf(upstream, this);
-    }
 
-    @Override
-    public Map<String, String> headers() {
-        return changes.headers();
-    }
 
-    @Override
-    public String protocol() {
-        return request.http10() ? "http/1.0" : client().protocol();
-    }
 
-    @Override
-    public Filter.Outcome readFirstMessage(int maxBytes, Function<byte[], Filter.Outcome> then) {
-        return held.isMessageStream()
-                ? held.collectFirstMessage(maxBytes, then)
-                : CoreContext.super.readFirstMessage(maxBytes, then);
-    }
 
-    @Override
-    public void setSessionCookie(String headerValue) {
-        response.sessionCookie = headerValue;
-    }
 
-    @Override
-    public boolean isOn(Policy.Maintenance policy) {
-        return loop.snapshots().maintenance().isOn(policy);
-    }
 
-    @Override
-    public void mapLocations(@Nullable LocationRewriter rewriter) {
-        response.ownRelocation = rewriter;
-        response.hasOwnRelocation = true;
-    }
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
 }

@@ -124,7 +124,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     }
 
     void start() {
-        UpstreamPlan target = exchange.upstream();
+        UpstreamPlan target = exchange.context.upstream();
         attempts.begin(traffic.upstreamState(target));
         revision = exchange.snapshot.revision();
         long total = rules().totalNanos;
@@ -168,7 +168,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (newer != null
                 && newer.model().protocol() == rules().plan.model().protocol()
                 && exchange.route().request().secrets().isEmpty()) {
-            exchange.sendTo(newer);
+            exchange.context.sendTo(newer);
             attempts.follow(traffic.upstreamState(newer));
         }
     }
@@ -219,8 +219,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     void onSlot(EndpointPlan endpoint, Slot taken) {
         wait = null;
         slot = taken;
-        if (exchange.response.sessionCookie != null || !loop.picker().keepsSession(rules().plan, endpoint, exchange)) {
-            loop.picker().beginSession(rules().plan, endpoint, exchange);
+        if (exchange.response.sessionCookie != null || !loop.picker().keepsSession(rules().plan, endpoint, exchange.context)) {
+            loop.picker().beginSession(rules().plan, endpoint, exchange.context);
         }
         attemptAt(endpoint, null);
     }
@@ -493,8 +493,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             span.status = head.status();
         }
         if (head.status() == 101) {
-            if (exchange.headListener != null) {
-                exchange.headListener.accept(head);
+            if (exchange.context.headListener != null) {
+                exchange.context.headListener.accept(head);
             }
             beginTunnel(head, in, start, length);
             return;
@@ -512,14 +512,14 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             retry();
             return;
         }
-        if (exchange.headListener != null) {
-            exchange.headListener.accept(head);
+        if (exchange.context.headListener != null) {
+            exchange.context.headListener.accept(head);
         }
         WatchedResponse watch = exchange.response.watched;
         if (watch != null && bound) { // personal, although the request has no credentials
             head = head.with("Cache-Control: private\r\nCDN-Cache-Control: private");
         }
-        if (watch != null && watch.head(head, framing, exchange)) {
+        if (watch != null && watch.head(head, framing, exchange.context)) {
             replaced(head.status(), ended);
             return;
         }
@@ -833,12 +833,12 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     @Override
     public long pathHash() {
-        return RequestSource.path(rules().plan, exchange);
+        return RequestSource.path(rules().plan, exchange.context);
     }
 
     @Override
     public long clientHash() {
-        return RequestSource.client(rules().plan, exchange);
+        return RequestSource.client(rules().plan, exchange.context);
     }
 
     /** Releases the endpoint without recording an outcome. */

@@ -245,9 +245,9 @@ final class GrpcCall {
         if (web != null) {
             return web.trailers(GrpcMessage.lines(own, message));
         }
-        exchange.response().addHeader("Content-Type", CONTENT_TYPE);
-        exchange.response().addHeader("grpc-status", String.valueOf(own.number()));
-        exchange.response().addHeader("grpc-message", GrpcMessage.encode(message));
+        exchange.response.addHeader("Content-Type", CONTENT_TYPE);
+        exchange.response.addHeader("grpc-status", String.valueOf(own.number()));
+        exchange.response.addHeader("grpc-message", GrpcMessage.encode(message));
         return NOTHING;
     }
 

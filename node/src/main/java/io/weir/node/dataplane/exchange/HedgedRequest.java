@@ -47,7 +47,7 @@ final class HedgedRequest implements ConnectionRequester {
         this.forwarder = forwarder;
         this.traffic = traffic;
         this.loop = traffic.loop();
-        this.upstream = exchange.upstream();
+        this.upstream = exchange.context.upstream();
         this.rules = rules;
     }
 
@@ -59,7 +59,7 @@ final class HedgedRequest implements ConnectionRequester {
                 || BoundConnections.hasCredentials(exchange.request)) {
             return null;
         }
-        HedgeRules rules = traffic.upstreamState(exchange.upstream())
+        HedgeRules rules = traffic.upstreamState(exchange.context.upstream())
                 .hedgeRules(exchange.route().name(), hedge);
         rules.onRequest();
         return new HedgedRequest(exchange, forwarder, traffic, rules);

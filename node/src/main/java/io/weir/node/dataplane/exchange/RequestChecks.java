@@ -78,7 +78,7 @@ final class RequestChecks {
                 names.append(names.isEmpty() ? "" : ", ").append(method.name());
             }
         }
-        exchange.response().addHeader("Allow", names.toString());
+        exchange.response.addHeader("Allow", names.toString());
         return Problem.METHOD_NOT_ALLOWED;
     }
 
@@ -92,8 +92,8 @@ final class RequestChecks {
         }
         exchange.webSocket = false;
         if (fault == WebSocketHandshake.Fault.VERSION) {
-            exchange.response().addHeader("Sec-WebSocket-Version", "13");
-            exchange.response().addHeader("Upgrade", "websocket");
+            exchange.response.addHeader("Sec-WebSocket-Version", "13");
+            exchange.response.addHeader("Upgrade", "websocket");
             return DataPlaneProblems.WEBSOCKET_VERSION;
         }
         return DataPlaneProblems.BAD_HANDSHAKE.withDetail(fault.text());

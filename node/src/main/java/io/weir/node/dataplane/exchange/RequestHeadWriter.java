@@ -117,7 +117,7 @@ final class RequestHeadWriter {
 
     static void path(HeadBuffer out, Exchange exchange, PreparedRoute preparedRoute) {
         ParsedRequest request = exchange.request;
-        if (exchange.match().isForwardedAsSent()) {
+        if (exchange.context.match().isForwardedAsSent()) {
             String sent = request.sentPath();
             out.add(
                     preparedRoute.rewrites

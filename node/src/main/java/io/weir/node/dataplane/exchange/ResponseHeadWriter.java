@@ -305,7 +305,7 @@ public final class ResponseHeadWriter {
             RequestHead request = exchange.request;
             return new LocationRewriter.Origins(
                     request.text(request.hostStart(), request.authorityEnd()),
-                    exchange.isSecure(),
+                    exchange.context.isSecure(),
                     List.of(
                             Objects.requireNonNullElse(
                                     exchange.preparedRoute().host,

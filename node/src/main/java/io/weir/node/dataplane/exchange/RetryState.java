@@ -94,10 +94,10 @@ final class RetryState {
      * stale or closing connection is eligible again.
      */
     private @Nullable EndpointPlan pick(UpstreamPlan plan) {
-        EndpointPlan endpoint = loop.picker().pick(plan, exchange, loop.counters(), excluded, (int) loop.random());
+        EndpointPlan endpoint = loop.picker().pick(plan, exchange.context, loop.counters(), excluded, (int) loop.random());
         boolean innocent = lastFailure == UpstreamFailure.RESET && reused || lastFailure == UpstreamFailure.REFUSED;
         if (endpoint == null && innocent) {
-            return loop.picker().pick(plan, exchange, loop.counters(), 0, (int) loop.random());
+            return loop.picker().pick(plan, exchange.context, loop.counters(), 0, (int) loop.random());
         }
         return endpoint;
     }
@@ -107,12 +107,12 @@ final class RetryState {
     EndpointPlan beside(EndpointPlan slow) {
         UpstreamPlan plan = rules().plan;
         long mask = plan.endpoints().length == 1 ? 0 : excluded | plan.bit(slow);
-        EndpointPlan other = loop.picker().pick(plan, exchange, loop.counters(), mask, (int) loop.random());
+        EndpointPlan other = loop.picker().pick(plan, exchange.context, loop.counters(), mask, (int) loop.random());
         return other != null && other.origin().priority() <= slow.origin().priority() ? other : null;
     }
 
     List<EndpointPlan> candidates(EndpointPlan picked) {
-        return loop.picker().candidates(rules().plan, picked, exchange, loop.counters(), excluded, (int) loop.random());
+        return loop.picker().candidates(rules().plan, picked, exchange.context, loop.counters(), excluded, (int) loop.random());
     }
 
     /** Goes on with the upstream of a newer revision. Endpoints that have failed stay excluded. */
@@ -183,7 +183,7 @@ final class RetryState {
                                 false)
                         .isRetry();
         return retried
-                && loop.picker().pick(plan, exchange, loop.counters(), excluded | plan.bit(slow), (int) loop.random())
+                && loop.picker().pick(plan, exchange.context, loop.counters(), excluded | plan.bit(slow), (int) loop.random())
                         != null;
     }
 

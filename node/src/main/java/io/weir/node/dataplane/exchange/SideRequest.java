@@ -63,8 +63,8 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         this.call = call;
         this.body = body;
         this.length = length;
-        pathHash = RequestSource.path(upstream, exchange);
-        clientHash = RequestSource.client(upstream, exchange);
+        pathHash = RequestSource.path(upstream, exchange.context);
+        clientHash = RequestSource.client(upstream, exchange.context);
         record.endpoint = endpoint;
         record.startNanos = System.nanoTime();
     }
@@ -72,7 +72,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
     /** Null if no endpoint is available. */
     static @Nullable EndpointPlan pick(Exchange exchange, UpstreamPlan upstream) {
         String cookie = exchange.response.sessionCookie;
-        EndpointPlan endpoint = exchange.propose(upstream);
+        EndpointPlan endpoint = exchange.context.propose(upstream);
         exchange.response.sessionCookie = cookie; // the client must not get one of this upstream
         return endpoint;
     }

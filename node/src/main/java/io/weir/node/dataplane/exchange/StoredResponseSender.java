@@ -158,13 +158,13 @@ final class StoredResponseSender {
         if (source == null) {
             throw new IllegalStateException("the body is already complete");
         }
-        if (source.isAborted() && !source.from(position, 1).hasRemaining() && !source.tryResume(exchange)) {
+        if (source.isAborted() && !source.from(position, 1).hasRemaining() && !source.tryResume(exchange.context)) {
             clear();
             exchange.abortResponse(GrpcCode.UNAVAILABLE, "The response was truncated");
             return;
         }
         long waiting = ++round;
-        source.await(position, exchange.loop(), () -> {
+        source.await(position, exchange.context.loop(), () -> {
             if (waiting == round) {
                 resume();
             }

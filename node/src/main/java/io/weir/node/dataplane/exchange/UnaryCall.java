@@ -41,7 +41,7 @@ final class UnaryCall extends SideRequest {
         EndpointPlan endpoint = pick(exchange, upstream);
         Runnable fail = () -> call.onReply().accept(null);
         if (endpoint == null) {
-            exchange.loop().execute(fail);
+            exchange.context.loop().execute(fail);
             return;
         }
         Runnable again = () -> {

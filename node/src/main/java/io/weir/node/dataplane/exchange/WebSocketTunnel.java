@@ -47,8 +47,8 @@ final class WebSocketTunnel {
         this.exchange = exchange;
         this.forwarding = forwarding;
         this.backend = backend;
-        idleNanos = exchange.tunnelIdleNanos;
-        long lifetime = exchange.tunnelLifetimeNanos;
+        idleNanos = exchange.context.tunnelIdleNanos;
+        long lifetime = exchange.context.tunnelLifetimeNanos;
         lastNanos = lifetime == 0 ? Long.MAX_VALUE : System.nanoTime() + lifetime;
     }
 

@@ -1,0 +1,363 @@
+package io.weir.node.dataplane.exchange;
+
+import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
+import java.util.Optional;
+import java.util.Map;
+import java.time.Duration;
+import java.nio.charset.StandardCharsets;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.grpc.GrpcCode;
+import io.weir.policy.api.UpstreamRequest;
+import io.weir.policy.api.RouteMatch;
+import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.RequestIds;
+import io.weir.policy.api.RequestBody;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.ClientTls;
+import io.weir.policy.api.ClientResponse;
+import io.weir.node.state.decide.Slot;
+import io.weir.node.state.decide.LocationRewriter;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.Routing;
+import io.weir.node.state.RoutePlan;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.CallContext;
+import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.websocket.WebSocketPolicy;
+import io.weir.config.model.Policy;
+import io.weir.config.model.Importance;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+
+/** A request as its filters see it, and what they have decided about it. Reused; confined to its loop. */
+final class ExchangeContext implements CoreContext, Routing.Sessions {
+final Exchange exchange;
+final HeldSlots slots = new HeldSlots();
+
+@Nullable Identity identity;
+@Nullable Problem denied;
+@Nullable PluginCall plugin;
+@Nullable Consumer<ParsedResponse> headListener;
+long extraWaitNanos;
+long tunnelIdleNanos;
+long tunnelLifetimeNanos;
+
+private final LoopContext loop;
+private final LoopExchanges traffic;
+private final Background background;
+private @Nullable UpstreamPlan target;
+private @Nullable String stuckTo;
+private @Nullable Future<?> delay;
+
+ExchangeContext(Exchange exchange, LoopExchanges traffic) {
+this.exchange = exchange; this.traffic = traffic; this.loop = traffic.loop();
+background = new BackgroundWork(exchange, traffic);
+}
+
+void clear() {
+identity = null; denied = null; plugin = null; headListener = null; target = null; stuckTo = null;
+extraWaitNanos = 0;
+tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
+tunnelLifetimeNanos = 0;
+}
+
+/** Call at the end, so that it does not keep an abandoned request in memory. */
+void cancelDelay() {
+if (delay != null) { delay.cancel(false); delay = null; }
+}
+
+@Override
+public RoutePlan route() { return exchange.route(); }
+
+@Override
+public void resume(Filter.Outcome outcome) { exchange.resume(outcome); }
+
+    @Override
+    public @Nullable ClientTls tls() {
+        TlsConnection tls = exchange.client().tls();
+        return tls == null ? null : tls.client();
+    }
+
+    @Override
+    public boolean isSecure() {
+        return exchange.client().peer().secure() || exchange.request.isSecure();
+    }
+
+    @Override
+    public RequestHead head() {
+        return exchange.request;
+    }
+
+    @Override
+    public RouteMatch match() {
+        return exchange.match;
+    }
+
+    @Override
+    public long nowNanos() {
+        return exchange.record.startNanos;
+    }
+
+    @Override
+    public String requestId() {
+        return new String(exchange.requestId.bytes(), 0, exchange.requestId.length(), StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public CallContext callContext() {
+        return CallContext.of(head(), exchange.requestId.header(), requestId(), exchange.record.trace);
+    }
+
+    @Override
+    public RequestIds ids() {
+        return new RequestIds(requestId(), exchange.record.traceId());
+    }
+
+    @Override
+    public @Nullable Identity identity() {
+        return identity;
+    }
+
+    @Override
+    public void identify(Identity newIdentity) {
+        identity = newIdentity;
+    }
+
+    @Override
+    public boolean isWebSocket() {
+        return exchange.webSocket;
+    }
+
+    @Override
+    public void limitTunnel(Duration idle, Duration lifetime) {
+        tunnelIdleNanos = idle.toNanos();
+        tunnelLifetimeNanos = lifetime.toNanos();
+    }
+
+    @Override
+    public @Nullable EndpointPlan propose(UpstreamPlan upstream) {
+        return loop.picker().pick(upstream, this, loop.counters(), 0, (int) loop.random());
+    }
+
+    @Override
+    public @Nullable EndpointPlan endpoint() {
+        return exchange.record.endpoint;
+    }
+
+    @Override
+    public void stickTo(String endpointId) {
+        stuckTo = endpointId;
+    }
+
+    @Override
+    public @Nullable String stuckTo() {
+        return stuckTo;
+    }
+
+    @Override
+    public Filter.Outcome injectDelay(long nanos, Runnable then) {
+        exchange.record.faultDelayed = true;
+        long left = exchange.call.deadline() == Long.MAX_VALUE ? Long.MAX_VALUE : exchange.call.deadline() - System.nanoTime();
+        Runnable next = left > nanos ? then : () -> exchange.resume(deny(DataPlaneProblems.TOTAL_TIMEOUT));
+        delay = loop.events().schedule(next, Math.min(nanos, left), TimeUnit.NANOSECONDS);
+        extendWait(nanos);
+        return Filter.Outcome.WAIT;
+    }
+
+    @Override
+    public Filter.Outcome injectAbort(Problem problem, @Nullable GrpcCode code) {
+        exchange.record.faultAborted = true;
+        exchange.call.respondWith(code);
+        return deny(problem);
+    }
+
+    @Override
+    public void releaseAtEnd(Slot slot) {
+        slots.add(slot);
+    }
+
+    @Override
+    public Importance importance() {
+        Optional<Importance> ofRoute = route().overrides().importance();
+        if (ofRoute.isPresent() || identity == null) {
+            return ofRoute.orElse(Importance.NORMAL);
+        }
+        return loop.snapshots()
+                .current()
+                .document()
+                .defaults()
+                .importance()
+                .getOrDefault(identity.consumer().plan(), Importance.NORMAL);
+    }
+
+    @Override
+    public void extendWait(long nanos) {
+        extraWaitNanos = nanos;
+    }
+
+    @Override
+    public void meterResponse(Supplier<ResponseTranslation> meter) {
+        exchange.response.meter(meter);
+    }
+
+    @Override
+    public void call(Call grpc) {
+        UnaryCall.begin(exchange, traffic, grpc, 2);
+    }
+
+    @Override
+    public void addLinesByCacheOutcome(UnaryOperator<String> lines) {
+        UnaryOperator<String> earlier = exchange.response.linesByCacheOutcome;
+        exchange.response.linesByCacheOutcome =
+                earlier == null ? lines : outcome -> earlier.apply(outcome) + lines.apply(outcome);
+    }
+
+    @Override
+    public void onUpstreamHead(Consumer<ParsedResponse> listener) {
+        headListener = headListener == null ? listener : headListener.andThen(listener);
+    }
+
+    @Override
+    public Filter.Outcome deny(Problem problem) {
+        denied = problem;
+        return Filter.Outcome.RESPONDED;
+    }
+
+    @Override
+    public Executor loop() {
+        PluginCall caller = plugin;
+        if (caller == null) {
+            return loop.events();
+        }
+        long began = exchange.record.startNanos;
+        return task -> loop.events().execute(() -> runForPlugin(task, caller, began));
+    }
+
+    @Override
+public <T> Filter.Outcome await(CompletionStage<T> work, Function<T, Filter.Outcome> then) {
+if (work instanceof CompletableFuture<T> future && future.isDone() && !future.isCompletedExceptionally()) { return then.apply(future.join()); }
+Executor own = loop();
+long began = exchange.record.startNanos;
+work.whenComplete((result, failure) -> own.execute(() -> {
+if (exchange.phase() == Phase.AWAIT && began == exchange.record.startNanos) {
+try {
+exchange.resume(failure == null ? then.apply(result) : deny(DataPlaneProblems.UNDECIDED));
+} catch (RuntimeException e) { exchange.failed(e); }
+}
+}));
+return Filter.Outcome.WAIT;
+}
+
+/** @param began tells the request from a later one of this exchange */
+    void runForPlugin(Runnable task, PluginCall caller, long began) {
+        try {
+            task.run();
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            if (!caller.equals(plugin) || began != exchange.record.startNanos || exchange.phase() != Phase.AWAIT) {
+                throw e;
+            }
+            exchange.resume(caller.failed(this, e));
+        }
+    }
+
+    @Override
+    public void enterPlugin(@Nullable PluginCall call) {
+        plugin = call;
+    }
+
+    @Override
+    public UpstreamRequest request() {
+        return exchange.changes;
+    }
+
+    @Override
+    public RequestBody body() {
+        return exchange.held;
+    }
+
+    @Override
+    public ClientResponse response() {
+        return exchange.response;
+    }
+
+    @Override
+    public Log log() {
+        return exchange.record;
+    }
+
+    @Override
+    public Background background() {
+        return background;
+    }
+
+    @Override
+    public UpstreamPlan upstream() {
+        if (target == null) {
+            target = targets().ofSession(this);
+            target = target == null ? targets().pick(this, (int) loop.random()) : target;
+            exchange.record.upstream = target.name();
+        }
+        return target;
+    }
+
+    @Override
+    public RoutePlan.WeightedTargets targets() {
+        return route().targets();
+    }
+
+    @Override
+    public void sendTo(UpstreamPlan upstream) {
+        target = upstream;
+        exchange.record.upstream = upstream.name();
+    }
+
+    @Override
+    public boolean hasCookieOf(UpstreamPlan upstream) {
+        return loop.picker().hasCookieOf(upstream, this);
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return exchange.changes.headers();
+    }
+
+    @Override
+    public String protocol() {
+        return exchange.request.http10() ? "http/1.0" : exchange.client().protocol();
+    }
+
+    @Override
+    public Filter.Outcome readFirstMessage(int maxBytes, Function<byte[], Filter.Outcome> then) {
+        return exchange.held.isMessageStream()
+                ? exchange.held.collectFirstMessage(maxBytes, then)
+                : CoreContext.super.readFirstMessage(maxBytes, then);
+    }
+
+    @Override
+    public void setSessionCookie(String headerValue) {
+        exchange.response.sessionCookie = headerValue;
+    }
+
+    @Override
+    public boolean isOn(Policy.Maintenance policy) {
+        return loop.snapshots().maintenance().isOn(policy);
+    }
+
+    @Override
+    public void mapLocations(@Nullable LocationRewriter rewriter) {
+        exchange.response.ownRelocation = rewriter;
+        exchange.response.hasOwnRelocation = true;
+    }
+}
