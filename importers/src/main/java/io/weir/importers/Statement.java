@@ -1,7 +1,7 @@
 package io.weir.importers;
 
-import io.weir.importers.Conversion.Verdict;
 import io.weir.config.parse.ConfigText;
+import io.weir.importers.Conversion.Verdict;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;

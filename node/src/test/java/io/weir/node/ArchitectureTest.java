@@ -60,10 +60,16 @@ final class ArchitectureTest {
             .resideInAPackage("io.weir.node..");
 
     @ArchTest
-static final ArchRule onlyItsCommandSeesTheImporters = noClasses().that().resideOutsideOfPackage("io.weir.importers").and().doNotHaveSimpleName("ImportCommand")
-.should().dependOnClassesThat().resideInAPackage("io.weir.importers");
+    static final ArchRule onlyItsCommandSeesTheImporters = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.weir.importers")
+            .and()
+            .doNotHaveSimpleName("ImportCommand")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.weir.importers");
 
-@ArchTest
+    @ArchTest
     static final ArchRule foldersHaveNoCycles =
             slices().matching(NODE + "(*)..").should().beFreeOfCycles();
 

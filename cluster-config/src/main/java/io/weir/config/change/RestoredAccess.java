@@ -1,9 +1,9 @@
 package io.weir.config.change;
 
+import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
-import io.weir.config.model.AddressPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.AddressPolicy;
+import io.weir.config.parse.PolicyKind.Rule;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,7 +9,12 @@ import java.util.Optional;
 public final class AddressPolicyReader {
     static final String NETWORKS = ValueParsers.NETWORK + ", or file:PATH of a list of them";
 
-public static final PolicyKind<AddressPolicy> KIND = PolicyKind.of("address", AddressPolicy.class, "a mapping such as { allow: [10.0.0.0/8] }", AddressPolicyReader::read, Rule.GUARDS);
+    public static final PolicyKind<AddressPolicy> KIND = PolicyKind.of(
+            "address",
+            AddressPolicy.class,
+            "a mapping such as { allow: [10.0.0.0/8] }",
+            AddressPolicyReader::read,
+            Rule.GUARDS);
 
     private AddressPolicyReader() {}
 

@@ -1,11 +1,11 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.Credential;
 import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.Policy.Requirement;
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.parse.SyntaxNode.Scalar;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,13 @@ public final class AuthenticateReader {
     private static final int MAX_FAILURES = 10_000;
     private static final Duration MAX_FAILURE_PERIOD = Duration.ofDays(1);
 
-public static final PolicyKind<Policy.Authenticate> KIND = PolicyKind.of("authenticate", Policy.Authenticate.class, "a mapping with any-of or all-of", AuthenticateReader::read, Rule.GUARDS, Rule.ONCE_PER_ROUTE);
+    public static final PolicyKind<Policy.Authenticate> KIND = PolicyKind.of(
+            "authenticate",
+            Policy.Authenticate.class,
+            "a mapping with any-of or all-of",
+            AuthenticateReader::read,
+            Rule.GUARDS,
+            Rule.ONCE_PER_ROUTE);
 
     private AuthenticateReader() {}
 

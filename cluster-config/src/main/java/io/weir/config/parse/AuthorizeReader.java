@@ -1,10 +1,10 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.expression.Expression;
 import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Policy;
+import io.weir.config.parse.PolicyKind.Rule;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,7 +33,13 @@ public final class AuthorizeReader {
     private static final int MAX_LENGTH = 500;
     private static final AccessRule NOBODY = new AccessRule.AnyOf(List.of());
 
-public static final PolicyKind<Policy.Authorize> KIND = PolicyKind.of("authorize", Policy.Authorize.class, "a mapping such as { group: gold }", AuthorizeReader::read, Rule.GUARDS).needsConsumer(policy -> policy.rule().requiresIdentity());
+    public static final PolicyKind<Policy.Authorize> KIND = PolicyKind.of(
+                    "authorize",
+                    Policy.Authorize.class,
+                    "a mapping such as { group: gold }",
+                    AuthorizeReader::read,
+                    Rule.GUARDS)
+            .needsConsumer(policy -> policy.rule().requiresIdentity());
 
     private AuthorizeReader() {}
 

@@ -1,10 +1,10 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.Concurrency;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Importance;
 import io.weir.config.model.RequestKey;
+import io.weir.config.parse.PolicyKind.Rule;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -19,7 +19,14 @@ public final class ConcurrencyReader {
     private static final String IMPORTANCE = "critical, normal or low";
     private static final Duration MIN_WAIT = Duration.ofMillis(100);
 
-public static final PolicyKind<Concurrency.PerKey> KIND = PolicyKind.of("concurrency", Concurrency.PerKey.class, "a mapping such as { key: consumer, max: 20 }", ConcurrencyReader::policy, Rule.GUARDS).needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer) || !limit.plans().isEmpty());
+    public static final PolicyKind<Concurrency.PerKey> KIND = PolicyKind.of(
+                    "concurrency",
+                    Concurrency.PerKey.class,
+                    "a mapping such as { key: consumer, max: 20 }",
+                    ConcurrencyReader::policy,
+                    Rule.GUARDS)
+            .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
+                    || !limit.plans().isEmpty());
 
     private ConcurrencyReader() {}
 

@@ -1,6 +1,5 @@
 package io.weir.config.parse;
 
-import java.util.Optional;
 import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.Api;
 import io.weir.config.model.Concurrency;
@@ -26,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Checks that span several resources. Each is nearly linear in the configuration's size. */
@@ -205,7 +205,7 @@ final class CrossChecks {
         for (Routable taker : routables) {
             checkPolicies(taker, policyByName, upstreamByName);
             checkBehind(taker, policyByName);
-            
+
             if (taker.action instanceof Action.Forward forward) {
                 checkUpstreams(taker, forward, policyByName, upstreamByName);
             }
@@ -214,8 +214,6 @@ final class CrossChecks {
         ties.check();
         tcp.check(upstreamByName);
     }
-
-    
 
     private void checkPolicies(Routable taker, Map<String, Policy> byName, Map<String, Upstream> upstreams) {
         if (taker.policies.isEmpty()) {
@@ -263,9 +261,13 @@ final class CrossChecks {
         return names.stream().map(byName::get).filter(Objects::nonNull).toList();
     }
 
-    private record CheckedRoute(Routable taker, Map<String, Policy> byName, Map<String, Upstream> upstreams, Mistakes mistakes) implements PolicyKind.RouteCheck {
-@Override
-public Optional<Upstream> upstream(String name) { return Optional.ofNullable(upstreams.get(name)); }
+    private record CheckedRoute(
+            Routable taker, Map<String, Policy> byName, Map<String, Upstream> upstreams, Mistakes mistakes)
+            implements PolicyKind.RouteCheck {
+        @Override
+        public Optional<Upstream> upstream(String name) {
+            return Optional.ofNullable(upstreams.get(name));
+        }
 
         @Override
         public List<Policy> policies() {

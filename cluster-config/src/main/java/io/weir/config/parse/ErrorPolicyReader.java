@@ -1,9 +1,9 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Errors.Page;
 import io.weir.config.model.RewritePolicy.Statuses;
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.protocol.http.value.MediaType;
 import java.time.Duration;
 import java.util.List;
@@ -18,9 +18,15 @@ public final class ErrorPolicyReader {
     private static final Pattern TEMPLATE_VARIABLE =
             Pattern.compile("\\{((?:request|response|client|consumer)\\.[\\w.-]+)}");
 
-public static final PolicyKind<Policy.Errors> ERRORS = PolicyKind.of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE);
+    public static final PolicyKind<Policy.Errors> ERRORS = PolicyKind.of(
+            "errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE);
 
-public static final PolicyKind<Policy.Maintenance> MAINTENANCE = PolicyKind.of("maintenance", Policy.Maintenance.class, "a mapping such as { allow: [10.0.0.0/8] }, or {}", ErrorPolicyReader::maintenance, Rule.GUARDS);
+    public static final PolicyKind<Policy.Maintenance> MAINTENANCE = PolicyKind.of(
+            "maintenance",
+            Policy.Maintenance.class,
+            "a mapping such as { allow: [10.0.0.0/8] }, or {}",
+            ErrorPolicyReader::maintenance,
+            Rule.GUARDS);
 
     private ErrorPolicyReader() {}
 

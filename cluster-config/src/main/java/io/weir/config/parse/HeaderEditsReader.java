@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /** Reads {@code { set: {NAME: value}, add: {NAME: value}, remove: [NAME] }}. */
 public final class HeaderEditsReader {
-public static final PolicyKind<Policy.Headers> KIND = PolicyKind.of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy);
+    public static final PolicyKind<Policy.Headers> KIND = PolicyKind.of(
+            "headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy);
 
     private HeaderEditsReader() {}
 

@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.SyntaxNode.Entry;
 import io.weir.config.parse.SyntaxNode.Mapping;
 import io.weir.config.parse.SyntaxNode.Scalar;
@@ -356,10 +356,12 @@ public final class MappingReader {
         return of(reading, tree, at, expected);
     }
 
-/** The name of an upstream, which must exist. */
-public String upstream(String field) {
-String upstream = required(field, ValueParsers::name, "an upstream's name", "");
-if (!upstream.isEmpty()) { reading.names().use(NameRegistry.Kind.UPSTREAM, upstream, place(field)); }
-return upstream;
-}
+    /** The name of an upstream, which must exist. */
+    public String upstream(String field) {
+        String upstream = required(field, ValueParsers::name, "an upstream's name", "");
+        if (!upstream.isEmpty()) {
+            reading.names().use(NameRegistry.Kind.UPSTREAM, upstream, place(field));
+        }
+        return upstream;
+    }
 }

@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.Upstream;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Upstream;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,8 +46,9 @@ public record PolicyKind<P extends Policy>(
         CALLS_GRPC,
         /** Can change response bodies. Its {@code toString} becomes part of cache keys and entity tags. */
         CHANGES_BODIES,
-/** Responses depend on its settings in another way. Its {@code toString} becomes part of cache keys. */
-VARIES_RESPONSES }
+        /** Responses depend on its settings in another way. Its {@code toString} becomes part of cache keys. */
+        VARIES_RESPONSES
+    }
 
     /** Found with {@link ServiceLoader}. */
     public interface Provider {
@@ -67,9 +68,11 @@ VARIES_RESPONSES }
         /** The route's own edits of request and response headers. */
         List<FieldEdits> headerEdits();
 
-        default Optional<Upstream> upstream(String name) { return Optional.empty(); }
+        default Optional<Upstream> upstream(String name) {
+            return Optional.empty();
+        }
 
-void mistake(String message, String expected);
+        void mistake(String message, String expected);
     }
 
     /** A class of its own, because providers use {@link PolicyKind} while they are loaded. */
@@ -85,11 +88,15 @@ void mistake(String message, String expected);
         final Map<Class<?>, PolicyKind<?>> byType;
 
         /** The node's own come first, in the order of their file. The order of jars is not defined, so the others go by name. */
-private static String rank(Class<?> provider) { return provider.getName().startsWith("io.weir.node.") ? "" : provider.getName(); }
+        private static String rank(Class<?> provider) {
+            return provider.getName().startsWith("io.weir.node.") ? "" : provider.getName();
+        }
 
-Registry(List<Provider> providers) {
+        Registry(List<Provider> providers) {
             this.providers = providers;
-            all = providers.stream().flatMap(provider -> provider.kinds().stream()).toList();
+            all = providers.stream()
+                    .flatMap(provider -> provider.kinds().stream())
+                    .toList();
             Set<String> words = new HashSet<>(Set.of("name"));
             Map<Class<?>, PolicyKind<?>> types = new HashMap<>();
             for (PolicyKind<?> kind : all) {

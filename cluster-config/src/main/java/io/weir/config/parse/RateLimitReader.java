@@ -1,9 +1,9 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import io.weir.config.parse.PolicyKind.Rule;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -27,7 +27,14 @@ public final class RateLimitReader {
     private static final double FASTEST = 1e9;
     private static final long MAX_BURST = 1_000_000_000;
 
-public static final PolicyKind<Policy.RateLimit> KIND = PolicyKind.of("rate-limit", Policy.RateLimit.class, "a mapping such as { key: address, rate: 100/s }", RateLimitReader::read, Rule.GUARDS).needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer) || !limit.plans().isEmpty());
+    public static final PolicyKind<Policy.RateLimit> KIND = PolicyKind.of(
+                    "rate-limit",
+                    Policy.RateLimit.class,
+                    "a mapping such as { key: address, rate: 100/s }",
+                    RateLimitReader::read,
+                    Rule.GUARDS)
+            .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
+                    || !limit.plans().isEmpty());
 
     private RateLimitReader() {}
 

@@ -1,6 +1,5 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HeaderSecret;
@@ -12,6 +11,7 @@ import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
 import io.weir.config.parse.HeaderEditTarget.EditKind;
+import io.weir.config.parse.PolicyKind.Rule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,9 +35,21 @@ public final class RewriteReader {
     private static final Set<String> NO_METHODS = Set.of("HEAD", "CONNECT", "TRACE");
     private static final Pattern CLASS = Pattern.compile("[2-5]xx");
 
-public static final PolicyKind<RewritePolicy> REWRITE = PolicyKind.of("rewrite", RewritePolicy.class, "a mapping with request and response", RewriteReader::read, Rule.ONCE_PER_ROUTE, Rule.NEEDS_UPSTREAM, Rule.VARIES_RESPONSES);
+    public static final PolicyKind<RewritePolicy> REWRITE = PolicyKind.of(
+            "rewrite",
+            RewritePolicy.class,
+            "a mapping with request and response",
+            RewriteReader::read,
+            Rule.ONCE_PER_ROUTE,
+            Rule.NEEDS_UPSTREAM,
+            Rule.VARIES_RESPONSES);
 
-public static final PolicyKind<AddHeadersPolicy> ADD_HEADERS = PolicyKind.of("add-headers", AddHeadersPolicy.class, "a mapping with response", RewriteReader::addHeaders, Rule.ONCE_PER_ROUTE);
+    public static final PolicyKind<AddHeadersPolicy> ADD_HEADERS = PolicyKind.of(
+            "add-headers",
+            AddHeadersPolicy.class,
+            "a mapping with response",
+            RewriteReader::addHeaders,
+            Rule.ONCE_PER_ROUTE);
 
     private RewriteReader() {}
 

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 /** Reads one of {@code upstreams}. */
 final class UpstreamReader {
     /** The prefix of gRPC codes in a list of retry conditions. */
-
     private static final String ENDPOINT = ValueParsers.ADDRESS + ", unix:/PATH or srv:NAME";
+
     private static final String COOKIE = "a cookie name, e.g. weir-orders";
     /** The kernel takes 108 bytes, macOS 104, each with a terminator. */
     private static final Pattern SOCKET = Pattern.compile("unix:/[!-~]{1,102}");

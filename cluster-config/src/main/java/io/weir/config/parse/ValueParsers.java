@@ -1,10 +1,10 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.EnumNames;
-import io.weir.protocol.grpc.GrpcCode;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.SecretRef;
+import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.value.IpAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -313,8 +313,9 @@ public final class ValueParsers {
                                 .isPresent());
     }
 
-/** A code such as {@code grpc-unavailable}, other than OK. */
-public static Optional<GrpcCode> grpcCode(String text) {
-return oneOf(GrpcCode.values(), code -> "grpc-" + EnumNames.of(code), text).filter(code -> code != GrpcCode.OK);
-}
+    /** A code such as {@code grpc-unavailable}, other than OK. */
+    public static Optional<GrpcCode> grpcCode(String text) {
+        return oneOf(GrpcCode.values(), code -> "grpc-" + EnumNames.of(code), text)
+                .filter(code -> code != GrpcCode.OK);
+    }
 }

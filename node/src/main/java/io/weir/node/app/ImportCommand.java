@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
 import io.weir.cli.EnvironmentText;
-import io.weir.importers.Conversion;
-import io.weir.importers.ImportOptions;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
+import io.weir.importers.Conversion;
+import io.weir.importers.ImportOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,62 +1,65 @@
 package io.weir.node.auth;
 
-import java.util.Optional;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Set;
-import java.util.LinkedHashMap;
-import io.weir.protocol.http.Problem;
-import io.weir.protocol.http.HeaderName;
-import io.weir.policy.api.Filter;
-import io.weir.node.protection.DenyFilter;
-import io.weir.node.auth.decide.AccessCondition;
-import io.weir.node.auth.StripOtherCredentialsFilter.HostCredentials;
-import io.weir.config.model.Policy;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.state.CoreModule.CoreRoute;
+import io.weir.config.model.Policy;
+import io.weir.node.auth.StripOtherCredentialsFilter.HostCredentials;
+import io.weir.node.auth.decide.AccessCondition;
+import io.weir.node.protection.DenyFilter;
 import io.weir.node.state.CoreModule.CoreGateway;
+import io.weir.node.state.CoreModule.CoreRoute;
+import io.weir.policy.api.Filter;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Problem;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Makes the filters of authentication and authorization for one configuration. Routes share them. Confined to the thread that compiles it. */
 public final class AuthFilters {
     private static final Problem NO_RULE =
             Problem.of(403, "forbidden", "Access denied").withDetail("The route has no authorize policy.");
 
+    /** Shared by all routes of a policy, so that they share cached token results. */
+    private final Map<String, AuthenticateFilter> authenticate = new HashMap<>();
 
-/** Shared by all routes of a policy, so that they share cached token results. */
-private final Map<String, AuthenticateFilter> authenticate = new HashMap<>();
+    /** Shared, because an expression takes milliseconds to compile. */
+    private final Map<String, AccessCondition> decisions = new HashMap<>();
 
-/** Shared, because an expression takes milliseconds to compile. */
-private final Map<String, AccessCondition> decisions = new HashMap<>();
+    /** By the names of the rule and of the policy that identifies the caller. */
+    private final Map<List<String>, Filter> authorize = new HashMap<>();
 
-/** By the names of the rule and of the policy that identifies the caller. */
-private final Map<List<String>, Filter> authorize = new HashMap<>();
+    private final Map<Set<String>, Optional<Filter>> withholding = new HashMap<>();
+    private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
+    private final Map<String, Filter> dropOwnIdentity = new HashMap<>();
+    private final Filter denyWithoutRule = new DenyFilter(NO_RULE);
+    private final CoreGateway gateway;
+    private final AuthPorts ports;
+    private final AuthenticationState authentication;
+    private final ConsumerIndex consumers;
+    private final HeaderName[] identityFields;
+    private final HostCredentials hostCredentials;
+    private final Filter dropIdentity;
+    private final boolean deniesWithoutRule;
 
-private final Map<Set<String>, Optional<Filter>> withholding = new HashMap<>();
-private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
-private final Map<String, Filter> dropOwnIdentity = new HashMap<>();
-private final Filter denyWithoutRule = new DenyFilter(NO_RULE);
-private final CoreGateway gateway;
-private final AuthPorts ports;
-private final AuthenticationState authentication;
-private final ConsumerIndex consumers;
-private final HeaderName[] identityFields;
-private final HostCredentials hostCredentials;
-private final Filter dropIdentity;
-private final boolean deniesWithoutRule;
+    public AuthFilters(CoreGateway gateway, AuthPorts ports, AuthenticationState authentication) {
+        GatewayConfig document = gateway.configuration();
+        this.gateway = gateway;
+        this.ports = ports;
+        this.authentication = authentication;
+        consumers = authentication.consumers(document.consumers());
+        identityFields = IdentityHeaders.of(document);
+        dropIdentity = new StripIdentityHeadersFilter(identityFields);
+        hostCredentials = new HostCredentials(document);
+        deniesWithoutRule = document.defaults().deniesWithoutRule();
+    }
 
-public AuthFilters(CoreGateway gateway, AuthPorts ports, AuthenticationState authentication) {
-GatewayConfig document = gateway.configuration();
-this.gateway = gateway; this.ports = ports; this.authentication = authentication;
-consumers = authentication.consumers(document.consumers());
-identityFields = IdentityHeaders.of(document);
-dropIdentity = new StripIdentityHeadersFilter(identityFields);
-hostCredentials = new HostCredentials(document);
-deniesWithoutRule = document.defaults().deniesWithoutRule();
-}
-
-public ConsumerIndex consumers() { return consumers; }
+    public ConsumerIndex consumers() {
+        return consumers;
+    }
 
     private Optional<Filter> dropIdentity() {
         return identityFields.length > 0 ? Optional.of(dropIdentity) : Optional.empty();
@@ -70,7 +73,7 @@ public ConsumerIndex consumers() { return consumers; }
     }
 
     /** The headers in which the backends of a route with these policies get the identity. */
-public HeaderName[] identityFields(List<String> names) {
+    public HeaderName[] identityFields(List<String> names) {
         return confined(names)
                 .map(policy -> IdentityHeaders.with(identityFields, policy))
                 .orElse(identityFields);
@@ -84,15 +87,17 @@ public HeaderName[] identityFields(List<String> names) {
     }
 
     Optional<Filter> denyWithoutRule(CoreRoute route) {
-        return deniesWithoutRule && gateway.policies(route.policies(), Policy.Authorize.class).isEmpty()
+        return deniesWithoutRule
+                        && gateway.policies(route.policies(), Policy.Authorize.class)
+                                .isEmpty()
                 ? Optional.of(denyWithoutRule)
                 : Optional.empty();
     }
 
     Filter authorize(Policy.Authorize policy, CoreRoute route) {
         AccessCondition decision = decisions.computeIfAbsent(policy.name(), name -> AccessCondition.of(policy.rule()));
-        Optional<Policy.Authenticate> who =
-                gateway.policies(route.policies(), Policy.Authenticate.class).stream().findFirst();
+        Optional<Policy.Authenticate> who = gateway.policies(route.policies(), Policy.Authenticate.class).stream()
+                .findFirst();
         return authorize.computeIfAbsent(
                 List.of(policy.name(), who.map(Policy::name).orElse("")),
                 name -> new AuthorizeFilter(decision, who.map(this::authenticator), identityFields(route.policies())));
@@ -136,5 +141,4 @@ public HeaderName[] identityFields(List<String> names) {
         }
         return known;
     }
-
 }

@@ -1,10 +1,10 @@
 package io.weir.node.backup;
 
-import io.weir.node.policystate.ExpiringValues;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
+import io.weir.node.policystate.ExpiringValues;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.usage.DailyUsage;
 import io.weir.protocol.admin.RestoreReport;
@@ -34,8 +34,10 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
 
     /** Rows of consumers are larger than those of counts. */
     static int size(String table) {
-        if (table.equals(ExpiringValues.TABLE)) { return 200; } // of up to 4 KiB
-return table.startsWith(Change.UNFOLLOWED) ? 10_000 : 2_000;
+        if (table.equals(ExpiringValues.TABLE)) {
+            return 200;
+        } // of up to 4 KiB
+        return table.startsWith(Change.UNFOLLOWED) ? 10_000 : 2_000;
     }
 
     static TablePage of(String table, byte[] from, List<Row> rows) {

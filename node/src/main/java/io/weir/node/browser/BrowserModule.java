@@ -1,21 +1,41 @@
 package io.weir.node.browser;
 
-import io.weir.node.state.CoreModule;
-import java.util.List;
-import io.weir.node.browser.decide.BrowserPolicy;
-import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.policy.api.Stage;
 import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.node.browser.decide.BrowserPolicy;
+import io.weir.node.state.CoreModule;
+import io.weir.policy.api.Stage;
+import java.util.List;
 
 /** The policies for browsers. */
 public final class BrowserModule implements CoreModule {
-@Override
-public List<PolicyKind<?>> kinds() { return List.of(PolicyKind.of("cors", BrowserPolicy.Cors.class, "a mapping such as { origins: [\"https://app.example.com\"] }", CorsReader::read, Rule.ONCE_PER_ROUTE), PolicyKind.of("csrf", BrowserPolicy.Csrf.class, "a mapping such as { require: true }, or {}", CsrfReader::read, Rule.GUARDS), PolicyKind.of("security-headers", BrowserPolicy.SecurityHeaders.class, "a mapping such as { frames: same-origin }, or {}", SecurityHeadersReader::read, Rule.ONCE_PER_ROUTE)); }
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(
+                PolicyKind.of(
+                        "cors",
+                        BrowserPolicy.Cors.class,
+                        "a mapping such as { origins: [\"https://app.example.com\"] }",
+                        CorsReader::read,
+                        Rule.ONCE_PER_ROUTE),
+                PolicyKind.of(
+                        "csrf",
+                        BrowserPolicy.Csrf.class,
+                        "a mapping such as { require: true }, or {}",
+                        CsrfReader::read,
+                        Rule.GUARDS),
+                PolicyKind.of(
+                        "security-headers",
+                        BrowserPolicy.SecurityHeaders.class,
+                        "a mapping such as { frames: same-origin }, or {}",
+                        SecurityHeadersReader::read,
+                        Rule.ONCE_PER_ROUTE));
+    }
 
-@Override
-public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-filters.perPolicy(Stage.CORS, BrowserPolicy.Cors.class, CorsFilter::new);
-filters.perPolicy(Stage.PROTECT, BrowserPolicy.Csrf.class, CsrfFilter::new);
-filters.none(BrowserPolicy.SecurityHeaders.class);
-}
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        filters.perPolicy(Stage.CORS, BrowserPolicy.Cors.class, CorsFilter::new);
+        filters.perPolicy(Stage.PROTECT, BrowserPolicy.Csrf.class, CsrfFilter::new);
+        filters.none(BrowserPolicy.SecurityHeaders.class);
+    }
 }

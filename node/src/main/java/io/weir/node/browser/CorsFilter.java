@@ -1,7 +1,7 @@
 package io.weir.node.browser;
 
-import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.config.model.FieldEdits;
+import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.CorsRules;
 import io.weir.node.browser.decide.Preflight;
 import io.weir.policy.api.Filter;

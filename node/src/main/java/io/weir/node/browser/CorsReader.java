@@ -1,8 +1,8 @@
 package io.weir.node.browser;
 
-import io.weir.config.parse.ValueParsers;
-import io.weir.config.parse.Units;
 import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.Units;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.BrowserPolicy.Cors;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.weir.node.browser;
 
 import io.weir.config.parse.MappingReader;
-import io.weir.node.browser.decide.BrowserPolicy.Csrf;
 import io.weir.node.browser.CorsReader.Origins;
+import io.weir.node.browser.decide.BrowserPolicy.Csrf;
 
 /** Reads {@code csrf}. */
 final class CsrfReader {

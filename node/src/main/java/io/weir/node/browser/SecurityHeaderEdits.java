@@ -1,8 +1,8 @@
 package io.weir.node.browser;
 
+import io.weir.config.model.FieldEdits;
 import io.weir.node.browser.decide.BrowserPolicy.SecurityHeader;
 import io.weir.node.browser.decide.BrowserPolicy.SecurityHeaders;
-import io.weir.config.model.FieldEdits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.weir.node.browser;
 
-import io.weir.config.parse.ValueParsers;
-import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.ValueParsers;
+import io.weir.node.browser.CorsReader.Origins;
 import io.weir.node.browser.decide.BrowserPolicy.SecurityHeader;
 import io.weir.node.browser.decide.BrowserPolicy.SecurityHeaders;
-import io.weir.node.browser.CorsReader.Origins;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.weir.node.compression;
 
-import io.weir.config.model.Policy;
 import io.weir.config.model.ContentCoding;
+import io.weir.config.model.Policy;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.weir.node.compression;
 
+import io.weir.config.model.ContentCoding;
 import io.weir.config.parse.MappingReader;
 import io.weir.node.compression.CodingPolicy.Compress;
 import io.weir.node.compression.CodingPolicy.Decompress;
-import io.weir.config.model.ContentCoding;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;

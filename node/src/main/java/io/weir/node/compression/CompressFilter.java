@@ -1,7 +1,6 @@
 package io.weir.node.compression;
 
 import io.netty.util.concurrent.FastThreadLocal;
-
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.Route.Action;
 import io.weir.policy.api.Filter;

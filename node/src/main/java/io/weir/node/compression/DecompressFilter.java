@@ -1,6 +1,5 @@
 package io.weir.node.compression;
 
-
 import io.weir.config.model.ContentCoding;
 import io.weir.node.compression.Decompressor.ContentCodingException;
 import io.weir.policy.api.Filter;

@@ -1,6 +1,5 @@
 package io.weir.node.fault;
 
-import io.weir.node.fault.FaultPolicy;
 import io.weir.config.parse.Units;
 import io.weir.node.state.CoreContext;
 import io.weir.policy.api.Filter;

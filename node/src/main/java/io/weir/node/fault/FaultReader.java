@@ -1,9 +1,7 @@
 package io.weir.node.fault;
 
-import io.weir.config.parse.ValueParsers;
-
 import io.weir.config.parse.MappingReader;
-import io.weir.node.fault.FaultPolicy;
+import io.weir.config.parse.ValueParsers;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -111,7 +111,12 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         outliers = new OutlierDetection(self, this::send);
         outlierTimer = Periodic.onDemand(context, "health-outliers", OUTLIER_INTERVAL, Tick.OUTLIERS);
         probeTimer = Periodic.onDemand(context, "health-probes", PROBE_INTERVAL, Tick.PROBES);
-        loads = new LoadReports(self, gossip, healthResults, watched::get, Periodic.onDemand(context, "health-load", LoadReports.INTERVAL, Tick.LOAD));
+        loads = new LoadReports(
+                self,
+                gossip,
+                healthResults,
+                watched::get,
+                Periodic.onDemand(context, "health-load", LoadReports.INTERVAL, Tick.LOAD));
         digestTimer = Periodic.onDemand(context, "health-digest", DIGEST_INTERVAL, Tick.DIGEST);
         ports.observations().onInFlightChange(loads::wake);
         ActorRef<HealthCommand> me = context.getSelf();
@@ -166,12 +171,12 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         }
     }
 
-private void collectLoad() {
-if (loads.isDue(peers.size(), System.nanoTime())) {
-ActorRef<HealthCommand> me = getContext().getSelf();
-ports.observations().collect(all -> me.tell(new HealthCommand.Observed(all)));
-}
-}
+    private void collectLoad() {
+        if (loads.isDue(peers.size(), System.nanoTime())) {
+            ActorRef<HealthCommand> me = getContext().getSelf();
+            ports.observations().collect(all -> me.tell(new HealthCommand.Observed(all)));
+        }
+    }
 
     private void findOutliers() {
         long now = System.nanoTime();
@@ -271,7 +276,7 @@ ports.observations().collect(all -> me.tell(new HealthCommand.Observed(all)));
             WatchedEndpoint endpoint = watched.get(HealthView.key(status.upstream(), status.endpoint()));
             UpstreamPlan upstream = snapshot.upstreams().get(status.upstream());
             if (endpoint != null && upstream != null) {
-loads.observed(endpoint, upstream, observation);
+                loads.observed(endpoint, upstream, observation);
             }
             if (observation.sample().requests() > 0) {
                 outliers.observed(status, observation.sample());
@@ -325,7 +330,7 @@ loads.observed(endpoint, upstream, observation);
 
     private void watch(Snapshot next) {
         snapshot = next;
-loads.watch(next);
+        loads.watch(next);
         // The keys of the upstreams that have changed, before and now.
         Set<String> before = new HashSet<>();
         Set<String> current = new HashSet<>();

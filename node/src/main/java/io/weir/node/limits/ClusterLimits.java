@@ -42,7 +42,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exact cluster-wide limits ({@code docs/limits.md}): leases on this node, buckets at sharded owners. The decision
+ * Exact cluster-wide limits ({@code docs/dev/limits.md}): leases on this node, buckets at sharded owners. The decision
  * logic is in {@code decide}. Thread-safe.
  */
 public final class ClusterLimits implements Limiters, LimitQuery {

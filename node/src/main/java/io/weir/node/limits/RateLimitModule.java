@@ -1,33 +1,45 @@
 package io.weir.node.limits;
 
+import io.weir.config.model.Policy;
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.RateLimitReader;
+import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.state.CoreModule;
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.Stage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import io.weir.config.parse.RateLimitReader;
 import java.util.Map;
 import java.util.Objects;
-import io.weir.policy.api.Filter;
-import io.weir.config.model.Policy;
-import io.weir.policy.api.Stage;
-import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
-import io.weir.config.parse.PolicyKind;
 
 /** The policy {@code rate-limit}. */
 public final class RateLimitModule implements CoreModule {
-@Override
-public List<PolicyKind<?>> kinds() { return List.of(RateLimitReader.KIND); }
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(RateLimitReader.KIND);
+    }
 
-@Override
-public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-Map<String, CompiledRateLimit> limits = new HashMap<>();
-for (Policy policy : gateway.configuration().policies()) {
-if (policy instanceof Policy.RateLimit limit) { limits.put(limit.name(), new CompiledRateLimit(limit, gateway.service(Limiters.class))); }
-}
-Map<String, Filter> shared = new HashMap<>();
-// Quotas come last, so that requests which a rate denies do not use them.
-filters.withRoute(Stage.RATE_LIMIT, Policy.RateLimit.class, Comparator.comparing(limit -> limit.allowance().quota().isPresent()),
-(policy, route) -> route.keyed(policy, policy.keys(), shared, key -> new RateLimitFilter(policy.keys(), Objects.requireNonNull(limits.get(policy.name())), key)));
-}
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        Map<String, CompiledRateLimit> limits = new HashMap<>();
+        for (Policy policy : gateway.configuration().policies()) {
+            if (policy instanceof Policy.RateLimit limit) {
+                limits.put(limit.name(), new CompiledRateLimit(limit, gateway.service(Limiters.class)));
+            }
+        }
+        Map<String, Filter> shared = new HashMap<>();
+        // Quotas come last, so that requests which a rate denies do not use them.
+        filters.withRoute(
+                Stage.RATE_LIMIT,
+                Policy.RateLimit.class,
+                Comparator.comparing(limit -> limit.allowance().quota().isPresent()),
+                (policy, route) -> route.keyed(
+                        policy,
+                        policy.keys(),
+                        shared,
+                        key -> new RateLimitFilter(
+                                policy.keys(), Objects.requireNonNull(limits.get(policy.name())), key)));
+    }
 }

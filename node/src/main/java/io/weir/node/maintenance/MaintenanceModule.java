@@ -1,29 +1,33 @@
 package io.weir.node.maintenance;
 
-import io.weir.node.state.CoreModule;
-import java.util.Optional;
-import java.util.List;
-import io.weir.config.parse.ErrorPolicyReader;
-import io.weir.policy.api.Filter;
-import io.weir.config.model.Policy;
-import io.weir.policy.api.Stage;
-import io.weir.node.protection.AddressFilter.MaintenanceFilter;
 import io.weir.config.model.Listener;
+import io.weir.config.model.Policy;
+import io.weir.config.parse.ErrorPolicyReader;
 import io.weir.config.parse.PolicyKind;
+import io.weir.node.protection.AddressFilter.MaintenanceFilter;
+import io.weir.node.state.CoreModule;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.Stage;
+import java.util.List;
+import java.util.Optional;
 
 /** The policy {@code maintenance}. Those of listeners become filters of every route, because a route can serve any listener. */
 public final class MaintenanceModule implements CoreModule {
-@Override
-public List<PolicyKind<?>> kinds() { return List.of(ErrorPolicyReader.MAINTENANCE); }
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(ErrorPolicyReader.MAINTENANCE);
+    }
 
-@Override
-public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-for (Listener listener : gateway.configuration().listeners()) {
-for (Policy.Maintenance policy : gateway.policies(listener.policies(), Policy.Maintenance.class)) {
-Optional<Filter> filter = Optional.of(new MaintenanceFilter(policy, gateway.files()).on(listener.name()));
-filters.optional(Stage.MAINTENANCE, route -> filter);
-}
-}
-filters.perPolicy(Stage.MAINTENANCE, Policy.Maintenance.class, policy -> new MaintenanceFilter(policy, gateway.files()));
-}
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        for (Listener listener : gateway.configuration().listeners()) {
+            for (Policy.Maintenance policy : gateway.policies(listener.policies(), Policy.Maintenance.class)) {
+                Optional<Filter> filter =
+                        Optional.of(new MaintenanceFilter(policy, gateway.files()).on(listener.name()));
+                filters.optional(Stage.MAINTENANCE, route -> filter);
+            }
+        }
+        filters.perPolicy(
+                Stage.MAINTENANCE, Policy.Maintenance.class, policy -> new MaintenanceFilter(policy, gateway.files()));
+    }
 }

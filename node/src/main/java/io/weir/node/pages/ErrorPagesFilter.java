@@ -85,8 +85,7 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
     }
 
     /** See {@link Routing#errorPage}. */
-    public @Nullable
-    ErrorPage page(FilterContext exchange, boolean parsed, Problem problem) {
+    public @Nullable ErrorPage page(FilterContext exchange, boolean parsed, Problem problem) {
         List<Page> pages = pages(exchange, problem.status())
                 .filter(page -> page.problems().isEmpty() || page.problems().contains(problem.type()))
                 .toList();

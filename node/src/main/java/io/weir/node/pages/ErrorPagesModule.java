@@ -1,26 +1,33 @@
 package io.weir.node.pages;
 
-import io.weir.node.state.CoreModule;
-import java.util.Optional;
-import java.util.List;
-import io.weir.config.parse.ErrorPolicyReader;
-import io.weir.policy.api.Filter;
 import io.weir.config.model.Policy;
-import io.weir.policy.api.Stage;
+import io.weir.config.parse.ErrorPolicyReader;
 import io.weir.config.parse.PolicyKind;
+import io.weir.node.state.CoreModule;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.Stage;
+import java.util.List;
+import java.util.Optional;
 
 /** The policy {@code errors}. Those of listeners apply to every route, because a route can serve any listener. */
 public final class ErrorPagesModule implements CoreModule {
-@Override
-public List<PolicyKind<?>> kinds() { return List.of(ErrorPolicyReader.ERRORS); }
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(ErrorPolicyReader.ERRORS);
+    }
 
-@Override
-public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-ErrorPages pages = gateway.service(ErrorPages.class);
-filters.perPolicy(Stage.ERROR_PAGES, Policy.Errors.class, pages::of);
-Optional<Filter> ofListeners = Optional.ofNullable(pages.ofListeners());
-if (ofListeners.isPresent()) {
-filters.optional(Stage.ERROR_PAGES, route -> gateway.policies(route.policies(), Policy.Errors.class).isEmpty() ? ofListeners : Optional.empty());
-}
-}
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        ErrorPages pages = gateway.service(ErrorPages.class);
+        filters.perPolicy(Stage.ERROR_PAGES, Policy.Errors.class, pages::of);
+        Optional<Filter> ofListeners = Optional.ofNullable(pages.ofListeners());
+        if (ofListeners.isPresent()) {
+            filters.optional(
+                    Stage.ERROR_PAGES,
+                    route -> gateway.policies(route.policies(), Policy.Errors.class)
+                                    .isEmpty()
+                            ? ofListeners
+                            : Optional.empty());
+        }
+    }
 }

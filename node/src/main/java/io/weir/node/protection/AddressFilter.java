@@ -1,7 +1,7 @@
 package io.weir.node.protection;
 
-import io.weir.config.model.Policy;
 import io.weir.config.model.AddressPolicy;
+import io.weir.config.model.Policy;
 import io.weir.node.protection.decide.AddressSet;
 import io.weir.node.protection.decide.AddressSet.IpNetwork;
 import io.weir.node.state.CoreContext;

@@ -1,7 +1,6 @@
 package io.weir.node.protection;
 
 import io.weir.config.model.FieldEdits;
-
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,7 @@
 package io.weir.node.protection;
 
-import io.weir.config.parse.ValueParsers;
 import io.weir.config.parse.MappingReader;
-import io.weir.node.protection.HttpsPolicy;
+import io.weir.config.parse.ValueParsers;
 import java.time.Duration;
 import java.util.Set;
 

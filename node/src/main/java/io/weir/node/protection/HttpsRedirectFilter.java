@@ -1,6 +1,5 @@
 package io.weir.node.protection;
 
-
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;

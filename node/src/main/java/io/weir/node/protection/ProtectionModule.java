@@ -1,23 +1,45 @@
 package io.weir.node.protection;
 
 import io.weir.config.model.AddressPolicy;
-import io.weir.policy.api.PolicyModule;
-import java.util.List;
 import io.weir.config.parse.AddressPolicyReader;
-import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.policy.api.Stage;
 import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.Stage;
+import java.util.List;
 
 /** The policies that check a request without regard to its caller. */
 public final class ProtectionModule implements PolicyModule {
-@Override
-public List<PolicyKind<?>> kinds() { return List.of(PolicyKind.of("https-redirect", HttpsPolicy.Redirect.class, "a mapping such as { port: 443 }, or {}", HttpsPolicyReader::redirect, Rule.GUARDS, Rule.ONCE_PER_ROUTE), PolicyKind.of("hsts", HttpsPolicy.Hsts.class, "a mapping such as { max-age: 365d }", HttpsPolicyReader::hsts, Rule.ONCE_PER_ROUTE), AddressPolicyReader.KIND, PolicyKind.of("request-limits", RequestLimits.class, "a mapping such as { body: 1MiB }", RequestLimitsReader::read, Rule.GUARDS)); }
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(
+                PolicyKind.of(
+                        "https-redirect",
+                        HttpsPolicy.Redirect.class,
+                        "a mapping such as { port: 443 }, or {}",
+                        HttpsPolicyReader::redirect,
+                        Rule.GUARDS,
+                        Rule.ONCE_PER_ROUTE),
+                PolicyKind.of(
+                        "hsts",
+                        HttpsPolicy.Hsts.class,
+                        "a mapping such as { max-age: 365d }",
+                        HttpsPolicyReader::hsts,
+                        Rule.ONCE_PER_ROUTE),
+                AddressPolicyReader.KIND,
+                PolicyKind.of(
+                        "request-limits",
+                        RequestLimits.class,
+                        "a mapping such as { body: 1MiB }",
+                        RequestLimitsReader::read,
+                        Rule.GUARDS));
+    }
 
-@Override
-public void addFilters(Filters filters, Gateway gateway) {
-filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
-filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);
-filters.perPolicy(Stage.PROTECT, AddressPolicy.class, policy -> new AddressFilter(policy, gateway.files()));
-filters.perPolicy(Stage.PROTECT, RequestLimits.class, RequestLimitsFilter::new);
-}
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
+        filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);
+        filters.perPolicy(Stage.PROTECT, AddressPolicy.class, policy -> new AddressFilter(policy, gateway.files()));
+        filters.perPolicy(Stage.PROTECT, RequestLimits.class, RequestLimitsFilter::new);
+    }
 }

@@ -1,6 +1,5 @@
 package io.weir.node.protection;
 
-import io.weir.config.model.AddressPolicy;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;

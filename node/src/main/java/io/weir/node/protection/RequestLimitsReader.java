@@ -1,8 +1,7 @@
 package io.weir.node.protection;
 
-import io.weir.config.parse.ValueParsers;
 import io.weir.config.parse.MappingReader;
-
+import io.weir.config.parse.ValueParsers;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

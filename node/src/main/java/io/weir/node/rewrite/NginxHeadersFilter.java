@@ -1,6 +1,5 @@
 package io.weir.node.rewrite;
 
-
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;

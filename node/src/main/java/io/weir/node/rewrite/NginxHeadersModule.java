@@ -1,18 +1,25 @@
 package io.weir.node.rewrite;
 
-import io.weir.policy.api.PolicyModule;
-import java.util.List;
-import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.policy.api.Stage;
 import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.Stage;
+import java.util.List;
 
 /** The policy {@code nginx-headers}. */
 public final class NginxHeadersModule implements PolicyModule {
-@Override
-public List<PolicyKind<?>> kinds() { return List.of(PolicyKind.of("nginx-headers", NginxHeadersPolicy.class, "a mapping such as { client-certificate: names }, or {}", NginxHeadersReader::read, Rule.ONCE_PER_ROUTE)); }
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                "nginx-headers",
+                NginxHeadersPolicy.class,
+                "a mapping such as { client-certificate: names }, or {}",
+                NginxHeadersReader::read,
+                Rule.ONCE_PER_ROUTE));
+    }
 
-@Override
-public void addFilters(Filters filters, Gateway gateway) {
-filters.perPolicy(Stage.SANITIZE, NginxHeadersPolicy.class, NginxHeadersFilter::new);
-}
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        filters.perPolicy(Stage.SANITIZE, NginxHeadersPolicy.class, NginxHeadersFilter::new);
+    }
 }

@@ -1,9 +1,8 @@
 package io.weir.node.rewrite;
 
-import io.weir.config.parse.ValueParsers;
-import io.weir.config.parse.MappingReader;
 import io.weir.config.model.EnumNames;
-import io.weir.node.rewrite.NginxHeadersPolicy;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.rewrite.NginxHeadersPolicy.ClientCertificate;
 
 final class NginxHeadersReader {

@@ -1,21 +1,12 @@
 package io.weir.node.routing;
 
-import io.weir.node.state.NodeServices;
 import io.weir.node.auth.AuthPorts;
-import io.weir.node.auth.ReplayDetector;
-import io.weir.node.auth.Revocations;
-import io.weir.node.auth.token.IdentityProviders;
-import io.weir.node.concurrency.ConcurrencyLimits;
-import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.HostResolver;
-import io.weir.node.sessions.SessionService;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
-import io.weir.node.state.HttpCalls;
-import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.NodeServices;
 import io.weir.node.state.Secrets;
-import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import java.util.concurrent.Executor;
 
@@ -26,8 +17,18 @@ import java.util.concurrent.Executor;
  * @param workers a bounded pool for work too slow for an event loop (password hashes, signatures)
  * @param services those of the policies, which outlive snapshots
  */
-public record CompilerPorts(EndpointStatuses statuses, HostResolver resolver, Certificates certificates, BackendTls.Compiler backendTls, Secrets secrets, ConfigFiles files, Executor workers, NodeServices services) implements AuthPorts {
-public <T> CompilerPorts with(Class<T> type, T service) {
-return new CompilerPorts(statuses, resolver, certificates, backendTls, secrets, files, workers, services.with(type, service));
-}
+public record CompilerPorts(
+        EndpointStatuses statuses,
+        HostResolver resolver,
+        Certificates certificates,
+        BackendTls.Compiler backendTls,
+        Secrets secrets,
+        ConfigFiles files,
+        Executor workers,
+        NodeServices services)
+        implements AuthPorts {
+    public <T> CompilerPorts with(Class<T> type, T service) {
+        return new CompilerPorts(
+                statuses, resolver, certificates, backendTls, secrets, files, workers, services.with(type, service));
+    }
 }

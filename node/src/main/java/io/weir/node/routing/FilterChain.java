@@ -1,71 +1,39 @@
 package io.weir.node.routing;
 
-import io.weir.node.state.PolicyStates;
-import io.weir.policy.api.ClusterState;
-import io.weir.node.sessions.SessionService;
-import io.weir.node.state.CoreModule;
-import io.weir.node.state.NodeServices;
-import io.weir.node.pages.ErrorPages;
-import io.weir.node.auth.AuthFilters;
-import io.weir.node.pages.ErrorPagesFilter;
-import io.weir.config.model.AddHeadersPolicy;
-import io.weir.node.browser.decide.BrowserPolicy;
-import io.weir.node.compression.CodingPolicy;
-import io.weir.config.model.Concurrency;
-import io.weir.node.auth.external.ExtAuthzPolicy;
-import io.weir.node.fault.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HeaderEditMerger;
-import io.weir.node.protection.HttpsPolicy;
-import io.weir.config.model.Listener;
-import io.weir.node.rewrite.NginxHeadersPolicy;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Policy.Errors.Page;
-import io.weir.config.model.AddressPolicy;
-import io.weir.config.model.RequestKey;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.StaticFiles;
-import io.weir.node.websocket.WebSocketPolicy;
-import io.weir.node.auth.AuthenticateFilter;
+import io.weir.node.auth.AuthFilters;
 import io.weir.node.auth.AuthenticationState;
-import io.weir.node.auth.AuthorizeFilter;
-import io.weir.node.auth.ConsumerIndex;
-import io.weir.node.auth.IdentityHeaders;
-import io.weir.node.auth.RefererFilter;
-import io.weir.node.auth.StripIdentityHeadersFilter;
-import io.weir.node.auth.StripOtherCredentialsFilter;
-import io.weir.node.auth.StripOtherCredentialsFilter.HostCredentials;
-import io.weir.node.auth.decide.AccessCondition;
-import io.weir.node.auth.external.ExtAuthzFilter;
+import io.weir.node.browser.CorsFilter;
+import io.weir.node.browser.SecurityHeaderEdits;
+import io.weir.node.browser.decide.BrowserPolicy;
+import io.weir.node.compression.CodingPolicy;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.compression.CompressFilter.FixedResponseFilter;
-import io.weir.node.compression.DecompressFilter;
-import io.weir.node.concurrency.ConcurrencyFilter;
 import io.weir.node.files.FilesFilter;
-import io.weir.node.limits.RateLimitFilter;
-import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
-import io.weir.node.protection.AddressFilter;
-import io.weir.node.protection.AddressFilter.MaintenanceFilter;
-import io.weir.node.browser.CorsFilter;
-import io.weir.node.browser.CsrfFilter;
+import io.weir.node.pages.ErrorPages;
+import io.weir.node.pages.ErrorPagesFilter;
 import io.weir.node.protection.DenyFilter;
 import io.weir.node.protection.HstsFilter;
-import io.weir.node.protection.HttpsRedirectFilter;
-import io.weir.node.protection.RequestLimitsFilter;
-import io.weir.node.browser.SecurityHeaderEdits;
-import io.weir.node.rewrite.AddHeadersFilter;
-import io.weir.node.rewrite.NginxHeadersFilter;
-import io.weir.node.rewrite.RewriteFilter;
+import io.weir.node.protection.HttpsPolicy;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
+import io.weir.node.sessions.SessionService;
 import io.weir.node.sessions.StickyFilter;
+import io.weir.node.state.CoreModule;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.versions.AdaptedVersion;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Caches;
+import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
@@ -75,10 +43,8 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,42 +62,49 @@ final class FilterChain implements CoreModule.CoreGateway {
     private final Map<List<String>, PolicySet> sets = new HashMap<>();
 
     private final Map<List<Filter>, Filter[]> chains = new HashMap<>();
-private final FilterFactories factories = new FilterFactories();
-private final GatewayConfig document;
-private final CompilerPorts ports;
-private final AuthFilters auth;
-private final ErrorPages pages;
-private final NodeServices services;
-private final Set<String> opensAll;
+    private final FilterFactories factories = new FilterFactories();
+    private final GatewayConfig document;
+    private final CompilerPorts ports;
+    private final AuthFilters auth;
+    private final ErrorPages pages;
+    private final NodeServices services;
+    private final Set<String> opensAll;
 
-FilterChain(GatewayConfig document, CompilerPorts ports, AuthenticationState authentication) {
-this.document = document;
-this.ports = ports;
-document.policies().forEach(policy -> policies.put(policy.name(), policy));
-opensAll = Set.copyOf(Guards.opens(policies.values()));
-auth = new AuthFilters(this, ports, authentication);
-pages = new ErrorPages(this);
-services = ports.services().with(AuthFilters.class, auth).with(ErrorPages.class, pages);
-addFiltersWithoutPolicy();
-PolicyModule.all().forEach(module -> module.addFilters(factories, this));
-document.policies().forEach(factories::require);
-}
+    FilterChain(GatewayConfig document, CompilerPorts ports, AuthenticationState authentication) {
+        this.document = document;
+        this.ports = ports;
+        document.policies().forEach(policy -> policies.put(policy.name(), policy));
+        opensAll = Set.copyOf(Guards.opens(policies.values()));
+        auth = new AuthFilters(this, ports, authentication);
+        pages = new ErrorPages(this);
+        services = ports.services().with(AuthFilters.class, auth).with(ErrorPages.class, pages);
+        addFiltersWithoutPolicy();
+        PolicyModule.all().forEach(module -> module.addFilters(factories, this));
+        document.policies().forEach(factories::require);
+    }
 
-private void addFiltersWithoutPolicy() {
-BoundedWork adaptWorkers = AdaptedVersion.workers(ports.workers());
-factories.anyRoute(Stage.ENTITY_TAGS, route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
-factories.ofRoute(Stage.ADAPT, route -> route.adapted().map(version -> version.filter(adaptWorkers)));
-factories.ofRoute(Stage.STICKY_SESSION, this::sticky);
-}
+    private void addFiltersWithoutPolicy() {
+        BoundedWork adaptWorkers = AdaptedVersion.workers(ports.workers());
+        factories.anyRoute(
+                Stage.ENTITY_TAGS,
+                route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
+        factories.ofRoute(Stage.ADAPT, route -> route.adapted().map(version -> version.filter(adaptWorkers)));
+        factories.ofRoute(Stage.STICKY_SESSION, this::sticky);
+    }
 
-/** Null if no listener has error pages. */
-@Nullable ErrorPagesFilter listenerPages() { return pages.ofListeners(); }
+    /** Null if no listener has error pages. */
+    @Nullable
+    ErrorPagesFilter listenerPages() {
+        return pages.ofListeners();
+    }
 
-@Override
-public <T> T service(Class<T> type) { return services.get(type); }
+    @Override
+    public <T> T service(Class<T> type) {
+        return services.get(type);
+    }
 
-@Override
-public GatewayConfig configuration() {
+    @Override
+    public GatewayConfig configuration() {
         return document;
     }
 
@@ -145,9 +118,13 @@ public GatewayConfig configuration() {
         return new BoundedWork(ports.workers(), AT_ONCE, maxWaiting);
     }
 
-    @Override public ClusterState clusterState(Policy policy) { return service(PolicyStates.class).of(policy); }
+    @Override
+    public ClusterState clusterState(Policy policy) {
+        return service(PolicyStates.class).of(policy);
+    }
 
-@Override public Caches caches() {
+    @Override
+    public Caches caches() {
         return service(Caches.class);
     }
 

@@ -1,11 +1,9 @@
 package io.weir.node.routing;
 
-import io.weir.node.state.CoreModule.CoreRoute;
-import io.weir.node.state.CoreModule;
-import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.config.model.Policy;
+import io.weir.node.state.CoreModule;
+import io.weir.node.state.CoreModule.CoreRoute;
 import io.weir.policy.api.Filter;
-import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
 import java.util.ArrayList;
@@ -34,7 +32,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
 
     private final Set<Class<?>> types = new HashSet<>();
 
-@Override
+    @Override
     public <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory) {
         Map<String, Filter> made = new HashMap<>();
         withRoute(stage, type, (policy, route) -> made.computeIfAbsent(policy.name(), name -> factory.apply(policy)));
@@ -42,7 +40,11 @@ final class FilterFactories implements CoreModule.CoreFilters {
 
     @Override
     public <P extends Policy> void perRoute(Stage stage, Class<P> type, BiFunction<P, RouteRules, Filter> factory) {
-        ofPolicies(stage, type, Comparator.comparingInt(policy -> 0), (policy, route) -> factory.apply(policy, route.rules()));
+        ofPolicies(
+                stage,
+                type,
+                Comparator.comparingInt(policy -> 0),
+                (policy, route) -> factory.apply(policy, route.rules()));
     }
 
     @Override
@@ -51,25 +53,36 @@ final class FilterFactories implements CoreModule.CoreFilters {
     }
 
     @Override
-public <P extends Policy> void withRoute(Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, CoreRoute, Filter> factory) { ofPolicies(stage, type, order, factory::apply); }
+    public <P extends Policy> void withRoute(
+            Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, CoreRoute, Filter> factory) {
+        ofPolicies(stage, type, order, factory::apply);
+    }
 
-@Override
-public void optional(Stage stage, Function<CoreRoute, Optional<Filter>> factory) { ofRoute(stage, factory::apply); }
+    @Override
+    public void optional(Stage stage, Function<CoreRoute, Optional<Filter>> factory) {
+        ofRoute(stage, factory::apply);
+    }
 
-@Override
-public void none(Class<? extends Policy> type) { types.add(type); }
+    @Override
+    public void none(Class<? extends Policy> type) {
+        types.add(type);
+    }
 
-private <P extends Policy> void ofPolicies(Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, RouteFilters, Filter> factory) {
-types.add(type);
-        add(stage, route -> !route.chain().policies(route.policiesAt(stage), type).isEmpty(), (route, filters) -> {
-            List<P> policies = new ArrayList<>(route.chain().policies(route.policiesAt(stage), type));
-            policies.sort(order);
-            for (P policy : policies) {
-                Filter filter = factory.apply(policy, route);
-                owners.put(filter, policy);
-                filters.add(filter);
-            }
-        });
+    private <P extends Policy> void ofPolicies(
+            Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, RouteFilters, Filter> factory) {
+        types.add(type);
+        add(
+                stage,
+                route -> !route.chain().policies(route.policiesAt(stage), type).isEmpty(),
+                (route, filters) -> {
+                    List<P> policies = new ArrayList<>(route.chain().policies(route.policiesAt(stage), type));
+                    policies.sort(order);
+                    for (P policy : policies) {
+                        Filter filter = factory.apply(policy, route);
+                        owners.put(filter, policy);
+                        filters.add(filter);
+                    }
+                });
     }
 
     void ofRoute(Stage stage, Function<RouteFilters, Optional<Filter>> factory) {

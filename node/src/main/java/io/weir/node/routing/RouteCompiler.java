@@ -1,6 +1,5 @@
 package io.weir.node.routing;
 
-import io.weir.node.pages.ErrorPagesFilter;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
@@ -17,6 +16,7 @@ import io.weir.node.auth.AuthenticationState;
 import io.weir.node.auth.token.Sessions;
 import io.weir.node.browser.CorsFilter;
 import io.weir.node.browser.decide.Preflight;
+import io.weir.node.pages.ErrorPagesFilter;
 import io.weir.node.routing.decide.GuardedRoute;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.PathGuards;

@@ -26,7 +26,8 @@ record RouteFilters(
         UpstreamPlan[] targets,
         RouteRules rules,
         Optional<AdaptedVersion> adapted,
-        List<String> behind) implements CoreModule.CoreRoute {
+        List<String> behind)
+        implements CoreModule.CoreRoute {
 
     List<String> policiesAt(Stage stage) {
         if (stage == Stage.BACKEND_TRANSFORM) {
@@ -37,7 +38,8 @@ record RouteFilters(
                 : Stream.concat(policies.stream(), behind.stream()).toList();
     }
 
-    @Override public byte[] key() {
+    @Override
+    public byte[] key() {
         return name.getBytes(StandardCharsets.UTF_8);
     }
 }

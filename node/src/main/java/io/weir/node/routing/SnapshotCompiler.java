@@ -1,6 +1,5 @@
 package io.weir.node.routing;
 
-import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
@@ -8,6 +7,7 @@ import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.node.auth.AuthenticationState;
 import io.weir.node.concurrency.ConcurrencyFilter;
+import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.RoutePlan.WeightedTargets;
@@ -98,7 +98,15 @@ public final class SnapshotCompiler {
     }
     /** Compiles for replays, without touching the caches, endpoints and TLS contexts of the live revision. */
     public Snapshot compileCandidate(GatewayConfig document) {
-        return new SnapshotCompiler(new CompilerPorts(new EndpointStatus.EndpointStatuses(), HostResolver.NONE, ports.certificates(), (upstream, endpoint) -> null, ports.secrets(), ports.files(), ports.workers(), ports.services().with(Caches.class, Caches.NONE)))
+        return new SnapshotCompiler(new CompilerPorts(
+                        new EndpointStatus.EndpointStatuses(),
+                        HostResolver.NONE,
+                        ports.certificates(),
+                        (upstream, endpoint) -> null,
+                        ports.secrets(),
+                        ports.files(),
+                        ports.workers(),
+                        ports.services().with(Caches.class, Caches.NONE)))
                 .compile(0, "", document);
     }
 }

@@ -1,7 +1,9 @@
 package io.weir.node.state;
 
-import io.weir.policy.api.ClusterState;
 import io.weir.config.model.Policy;
+import io.weir.policy.api.ClusterState;
 
 /** The source of each policy's {@link ClusterState}. */
-public interface PolicyStates { ClusterState of(Policy policy); }
+public interface PolicyStates {
+    ClusterState of(Policy policy);
+}

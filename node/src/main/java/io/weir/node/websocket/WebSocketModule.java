@@ -1,19 +1,27 @@
 package io.weir.node.websocket;
 
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.Stage;
 import java.util.List;
 import java.util.Set;
-import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.policy.api.Stage;
-import io.weir.config.parse.PolicyKind;
 
 /** The policy {@code websocket}. */
 public final class WebSocketModule implements PolicyModule {
-@Override
-public List<PolicyKind<?>> kinds() { return List.of(new PolicyKind<>("websocket", WebSocketPolicy.class, WebSocketPolicyReader::read, policy -> false, (policy, route) -> {}, Set.of(Rule.GUARDS, Rule.ONCE_PER_ROUTE))); }
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(new PolicyKind<>(
+                "websocket",
+                WebSocketPolicy.class,
+                WebSocketPolicyReader::read,
+                policy -> false,
+                (policy, route) -> {},
+                Set.of(Rule.GUARDS, Rule.ONCE_PER_ROUTE)));
+    }
 
-@Override
-public void addFilters(Filters filters, Gateway gateway) {
-filters.perPolicy(Stage.PROTECT, WebSocketPolicy.class, WebSocketFilter::new);
-}
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        filters.perPolicy(Stage.PROTECT, WebSocketPolicy.class, WebSocketFilter::new);
+    }
 }

@@ -1,8 +1,7 @@
 package io.weir.node.websocket;
 
-import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.MappingReader;
-import io.weir.node.websocket.WebSocketPolicy;
+import io.weir.config.parse.SyntaxNode;
 import java.time.Duration;
 import java.util.Optional;
 

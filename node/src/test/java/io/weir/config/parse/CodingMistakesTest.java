@@ -2,8 +2,8 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.compression.CodingPolicy;
 import io.weir.config.model.ContentCoding;
+import io.weir.node.compression.CodingPolicy;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

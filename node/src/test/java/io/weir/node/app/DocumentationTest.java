@@ -183,7 +183,14 @@ class DocumentationTest {
     private static List<Path> files(String part, String end) {
         List<Path> files = new ArrayList<>();
         for (String folder : new String[] {
-            "protocols/src", "cluster-config/src", "policy-api/src", "policies", "kubernetes/src", "examples/plugin/src", "node/src", "docs"
+            "protocols/src",
+            "cluster-config/src",
+            "policy-api/src",
+            "policies",
+            "kubernetes/src",
+            "examples/plugin/src",
+            "node/src",
+            "docs"
         }) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
                 all.filter(path -> path.toString().endsWith(end))

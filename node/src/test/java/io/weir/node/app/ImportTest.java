@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.cli.EnvironmentText;
+import io.weir.config.model.EnumNames;
+import io.weir.config.parse.ConfigReader;
 import io.weir.importers.Conversion;
 import io.weir.importers.Conversion.Format;
 import io.weir.importers.ImportOptions;
-import io.weir.config.model.EnumNames;
-import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.concurrency.HoldService.Hold;
 import io.weir.node.concurrency.decide.GateTable.Counts;
-import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;

@@ -1,9 +1,8 @@
 package io.weir.node.dataplane;
 
-import io.weir.node.auth.Revocations;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.auth.Revocations;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.testkit.Hashes;

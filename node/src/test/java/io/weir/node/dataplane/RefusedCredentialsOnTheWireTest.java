@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.node.auth.Revocations;
-import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
@@ -144,7 +143,15 @@ final class RefusedCredentialsOnTheWireTest {
     }
 
     private TestGateway gateway(TestBackend backend, Executor workers, Limiters limiters) {
-        UnaryOperator<CompilerPorts> change = ports -> new CompilerPorts(ports.statuses(), ports.resolver(), ports.certificates(), ports.backendTls(), ports.secrets(), ports.files(), workers, ports.services().with(Limiters.class, limiters).with(Revocations.class, revocations));
+        UnaryOperator<CompilerPorts> change = ports -> new CompilerPorts(
+                ports.statuses(),
+                ports.resolver(),
+                ports.certificates(),
+                ports.backendTls(),
+                ports.secrets(),
+                ports.files(),
+                workers,
+                ports.services().with(Limiters.class, limiters).with(Revocations.class, revocations));
         return TestGateway.start(
                 change,
                 Documents.to(backend).route("policies: [in]").more(POLICIES).toString());

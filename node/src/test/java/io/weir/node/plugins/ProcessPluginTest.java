@@ -3,9 +3,6 @@ package io.weir.node.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import java.time.ZoneOffset;
-import java.time.LocalDate;
-import java.util.stream.IntStream;
 import io.weir.config.model.Policy;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Jars;
@@ -22,9 +19,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -79,15 +79,21 @@ class ProcessPluginTest {
     void pluginsRunOnNodesThatHaveTheSameJars() throws Exception {
         Path example = buildExample();
         for (int node = 0; node < 2; node++) {
-            Files.copy(example, buildBad(node).resolveSibling("tenant.jar")); }
+            Files.copy(example, buildBad(node).resolveSibling("tenant.jar"));
+        }
         assertThat(tool("schema", "--plugins", plugins(0).toString())).contains("\"tenant\"", "\"suspended\"");
         try (ProcessCluster cluster = ProcessCluster.start(
-                folder, 3, DOCUMENT, "0:weir.plugins.dir=" + plugins(0), "2:weir.plugins.dir=" + plugins(0),  "1:weir.plugins.dir=" + plugins(1))) {
+                folder,
+                3,
+                DOCUMENT,
+                "0:weir.plugins.dir=" + plugins(0),
+                "2:weir.plugins.dir=" + plugins(0),
+                "1:weir.plugins.dir=" + plugins(1))) {
             assertThat(get(cluster, "acme.example.com", "/").body()).isEqualTo("hello");
             assertThat(get(cluster, "late.example.com", "/").status()).isEqualTo(403);
             LocalDate day = LocalDate.now(ZoneOffset.UTC);
-assertThat(admitted(cluster, 0, 1, 2)).isEqualTo(12);
-assertThat(cluster.tryPut(0, DOCUMENT.replace("domain:", "domian:")).body())
+            assertThat(admitted(cluster, 0, 1, 2)).isEqualTo(12);
+            assertThat(cluster.tryPut(0, DOCUMENT.replace("domain:", "domian:")).body())
                     .contains("domian");
             assertThat(cluster.tryPut(0, BAD_DOCUMENT).body()).contains("bad.jar", "is missing or different on node-");
 
@@ -95,8 +101,8 @@ assertThat(cluster.tryPut(0, DOCUMENT.replace("domain:", "domian:")).body())
             Files.copy(
                     plugins(0).resolve("bad.jar"), plugins(1).resolve("bad.jar"), StandardCopyOption.REPLACE_EXISTING);
             cluster.startAgain(1);
-long rest = admitted(cluster, 1, 2, 0);
-assertThat(rest).isBetween(8L, day.equals(LocalDate.now(ZoneOffset.UTC)) ? 8L : 12L);
+            long rest = admitted(cluster, 1, 2, 0);
+            assertThat(rest).isBetween(8L, day.equals(LocalDate.now(ZoneOffset.UTC)) ? 8L : 12L);
             cluster.configure(BAD_DOCUMENT);
 
             assertThat(get(cluster, "a", "/throw").body())
@@ -126,15 +132,22 @@ assertThat(rest).isBetween(8L, day.equals(LocalDate.now(ZoneOffset.UTC)) ? 8L : 
     }
 
     /** Of four requests at each node. */
-private static long admitted(ProcessCluster cluster, int... nodes) {
-return IntStream.of(nodes).flatMap(node -> IntStream.of(node, node, node, node)).filter(node -> {
-try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
-return client.send("GET / HTTP/1.1\r\nHost: busy.example.com\r\n\r\n").answer().status() == 200;
-}
-}).count();
-}
+    private static long admitted(ProcessCluster cluster, int... nodes) {
+        return IntStream.of(nodes)
+                .flatMap(node -> IntStream.of(node, node, node, node))
+                .filter(node -> {
+                    try (WireClient client =
+                            new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
+                        return client.send("GET / HTTP/1.1\r\nHost: busy.example.com\r\n\r\n")
+                                        .answer()
+                                        .status()
+                                == 200;
+                    }
+                })
+                .count();
+    }
 
-private Path plugins(int node) {
+    private Path plugins(int node) {
         return folder.resolve("plugins-" + node);
     }
 

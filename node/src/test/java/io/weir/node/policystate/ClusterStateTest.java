@@ -2,127 +2,158 @@ package io.weir.node.policystate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import java.util.Collections;
+
+import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
 import io.weir.node.limits.ClusterLimits;
-import io.weir.node.testkit.InProcessCluster;
-import java.time.Instant;
-import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.ArrayList;
 import io.weir.node.state.PolicyStates;
-import org.junit.jupiter.api.AfterAll;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntFunction;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.TestInstance;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.LocalState;
-import io.weir.policy.api.ClusterState;
-import io.weir.config.model.Policy;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same rules on three nodes, and in the test kit for plugins. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class ClusterStateTest {
-private final AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
-private final List<PolicyStates> nodes = new ArrayList<>();
-private InProcessCluster cluster;
+    private volatile Instant now = Instant.now();
+    private final List<PolicyStates> nodes = new ArrayList<>();
+    private InProcessCluster cluster;
 
-private record Named(String name) implements Policy {}
+    private record Named(String name) implements Policy {}
 
-@BeforeAll
-void start(@TempDir Path folder) {
-cluster = InProcessCluster.of(3, folder, system -> nodes.add(new ClusterPolicyStates(ClusterLog.get(system), ClusterLimits.start(system), now::get)));
-IntStream.range(0, 3).forEach(node -> result(ClusterLog.get(cluster.system(node)).whenCaughtUp()));
-}
+    @BeforeAll
+    void start(@TempDir Path folder) {
+        cluster = InProcessCluster.of(
+                3,
+                folder,
+                system -> nodes.add(
+                        new ClusterPolicyStates(ClusterLog.get(system), ClusterLimits.start(system), () -> now)));
+        IntStream.range(0, 3)
+                .forEach(node -> result(ClusterLog.get(cluster.system(node)).whenCaughtUp()));
+    }
 
-@AfterAll
-void stop() { cluster.close(); }
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
 
-private List<ClusterState> states(boolean real, String policy) {
-return real ? nodes.stream().map(node -> node.of(new Named(policy))).toList() : Collections.nCopies(3, new LocalState(now::get));
-}
+    private List<ClusterState> states(boolean real, String policy) {
+        return real
+                ? nodes.stream().map(node -> node.of(new Named(policy))).toList()
+                : Collections.nCopies(3, new LocalState(() -> now));
+    }
 
-private static <T> T result(CompletionStage<T> stage) { return stage.toCompletableFuture().join(); }
+    private static <T> T result(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
 
-/** Sixty calls at once, over all nodes. */
-private static <T> List<T> atOnce(IntFunction<CompletionStage<T>> call) {
-return IntStream.range(0, 60).mapToObj(i -> call.apply(i % 3)).toList().stream().map(ClusterStateTest::result).toList();
-}
+    /** Sixty calls at once, over all nodes. */
+    private static <T> List<T> atOnce(IntFunction<CompletionStage<T>> call) {
+        return IntStream.range(0, 60).mapToObj(i -> call.apply(i % 3)).toList().stream()
+                .map(ClusterStateTest::result)
+                .toList();
+    }
 
-private Instant inAnHour() { return now.get().plusSeconds(3600); }
+    private Instant inAnHour() {
+        return now.plusSeconds(3600);
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void oneClaimWinsUntilItEndsOrIsRemoved(boolean real) {
-List<ClusterState> states = states(real, "claims");
-assertThat(atOnce(node -> states.get(node).claim("k", inAnHour()))).containsOnlyOnce(true);
-assertThat(result(states(real, "other").get(0).claim("k", inAnHour()))).isTrue();
-now.set(inAnHour());
-assertThat(atOnce(node -> states.get(node).claim("k", inAnHour()))).containsOnlyOnce(true);
-result(states.get(1).remove("k"));
-assertThat(result(states.get(2).claim("k", Instant.MAX))).isTrue();
-}
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void oneClaimWinsUntilItEndsOrIsRemoved(boolean real) {
+        List<ClusterState> states = states(real, "claims");
+        assertThat(atOnce(node -> states.get(node).claim("k", inAnHour()))).containsOnlyOnce(true);
+        assertThat(result(states(real, "other").get(0).claim("k", inAnHour()))).isTrue();
+        now = inAnHour();
+        assertThat(atOnce(node -> states.get(node).claim("k", inAnHour()))).containsOnlyOnce(true);
+        result(states.get(1).remove("k"));
+        assertThat(result(states.get(2).claim("k", Instant.MAX))).isTrue();
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void aValueIsOnAllNodesUntilItEnds(boolean real) {
-List<ClusterState> states = states(real, "values");
-String largest = "ä".repeat(ClusterState.MAX_VALUE_BYTES / 2);
-result(states.get(0).put("k", largest, inAnHour()));
-assertThat(result(states.get(1).get("k"))).contains(largest);
-assertThat(result(states.get(2).claim("k", inAnHour()))).isFalse();
-assertThatIllegalArgumentException().isThrownBy(() -> states.get(0).put("k", largest + "x", inAnHour()));
-now.set(inAnHour());
-assertThat(result(states.get(1).get("k"))).isEmpty();
-}
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aValueIsOnAllNodesUntilItEnds(boolean real) {
+        List<ClusterState> states = states(real, "values");
+        String largest = "ä".repeat(ClusterState.MAX_VALUE_BYTES / 2);
+        result(states.get(0).put("k", largest, inAnHour()));
+        assertThat(result(states.get(1).get("k"))).contains(largest);
+        assertThat(result(states.get(2).claim("k", inAnHour()))).isFalse();
+        assertThatIllegalArgumentException().isThrownBy(() -> states.get(0).put("k", largest + "x", inAnHour()));
+        now = inAnHour();
+        assertThat(result(states.get(1).get("k"))).isEmpty();
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void reservationsStayWithinTheCeiling(boolean real) {
-List<ClusterState> states = states(real, "sums");
-Instant end = inAnHour();
-List<ClusterState.Reservation> granted = atOnce(node -> states.get(node).reserve("k", 10, 105, end)).stream().flatMap(Optional::stream).toList();
-assertThat(granted).hasSize(10);
-result(granted.get(0).settle(3));
-result(granted.get(0).settle(0));
-assertThat(result(states.get(1).reserve("k", 13, 105, end))).isEmpty();
-assertThat(result(states.get(1).reserve("k", 12, 105, end))).isPresent();
-result(granted.get(1).settle(11));
-assertThat(result(states.get(2).reserve("k", 0, 105, end))).as("the sum is 106").isEmpty();
-assertThat(result(states.get(2).reserve("k", 105, 105, end.plusSeconds(1)))).as("another period").isPresent();
-}
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reservationsStayWithinTheCeiling(boolean real) {
+        List<ClusterState> states = states(real, "sums");
+        Instant end = inAnHour();
+        List<ClusterState.Reservation> granted = atOnce(node -> states.get(node).reserve("k", 10, 105, end)).stream()
+                .flatMap(Optional::stream)
+                .toList();
+        assertThat(granted).hasSize(10);
+        result(granted.get(0).settle(3));
+        result(granted.get(0).settle(0));
+        assertThat(result(states.get(1).reserve("k", 13, 105, end))).isEmpty();
+        assertThat(result(states.get(1).reserve("k", 12, 105, end))).isPresent();
+        result(granted.get(1).settle(11));
+        assertThat(result(states.get(2).reserve("k", 0, 105, end)))
+                .as("the sum is 106")
+                .isEmpty();
+        assertThat(result(states.get(2).reserve("k", 105, 105, end.plusSeconds(1))))
+                .as("another period")
+                .isPresent();
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void aLimitCountsOverAllNodes(boolean real) {
-List<ClusterState> states = states(real, "limit");
-List<ClusterState.Limit> limits = real ? states.stream().map(state -> state.limit(1e-4, 5)).toList() : Collections.nCopies(3, states.get(0).limit(1e-4, 5));
-AtomicInteger taken = new AtomicInteger();
-Await.until(() -> "five tokens", () -> taken.addAndGet(Collections.frequency(atOnce(node -> limits.get(node).take("k")), true)) >= 5);
-assertThat(taken).hasValue(5);
-assertThat(atOnce(node -> limits.get(node).take("k"))).containsOnly(false);
-}
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLimitCountsOverAllNodes(boolean real) {
+        List<ClusterState> states = states(real, "limit");
+        List<ClusterState.Limit> limits = real
+                ? states.stream().map(state -> state.limit(1e-4, 5)).toList()
+                : Collections.nCopies(3, states.get(0).limit(1e-4, 5));
+        AtomicInteger taken = new AtomicInteger();
+        Await.until(
+                () -> "five tokens",
+                () -> taken.addAndGet(Collections.frequency(
+                                atOnce(node -> limits.get(node).take("k")), true))
+                        >= 5);
+        assertThat(taken).hasValue(5);
+        assertThat(atOnce(node -> limits.get(node).take("k"))).containsOnly(false);
+    }
 
-@Test
-void writesRemoveExpiredValues() {
-ClusterState state = states(true, "sweep").get(0);
-AtomicInteger keys = new AtomicInteger();
-for (int round = 0; round < 5; round++) { atOnce(node -> state.put("old-" + keys.incrementAndGet(), "v", inAnHour())); }
-now.set(inAnHour());
-Await.until(() -> "the old rows are gone", () -> {
-atOnce(node -> state.put("new", "v", inAnHour()));
-return result(ClusterLog.get(cluster.system(0)).scan(ExpiringValues.TABLE, new byte[1], 1000)).size() <= 2;
-});
-assertThat(result(state.get("new"))).contains("v");
-}
+    @Test
+    void writesRemoveExpiredValues() {
+        ClusterState state = states(true, "sweep").get(0);
+        AtomicInteger keys = new AtomicInteger();
+        for (int round = 0; round < 5; round++) {
+            atOnce(node -> state.put("old-" + keys.incrementAndGet(), "v", inAnHour()));
+        }
+        now = inAnHour();
+        Await.until(() -> "the old rows are gone", () -> {
+            atOnce(node -> state.put("new", "v", inAnHour()));
+            return result(ClusterLog.get(cluster.system(0)).scan(ExpiringValues.TABLE, new byte[1], 1000))
+                            .size()
+                    <= 2;
+        });
+        assertThat(result(state.get("new"))).contains("v");
+    }
 }

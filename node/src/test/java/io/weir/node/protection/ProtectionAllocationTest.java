@@ -1,11 +1,10 @@
 package io.weir.node.protection;
 
-import io.weir.node.browser.CsrfFilter;
-import io.weir.node.browser.CorsFilter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.browser.CorsFilter;
+import io.weir.node.browser.CsrfFilter;
 import io.weir.node.browser.decide.BrowserPolicy;
-import io.weir.config.model.AddressPolicy;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.QuietExchange;
 import io.weir.node.testkit.TestExchange;
@@ -40,8 +39,7 @@ final class ProtectionAllocationTest {
                         false,
                         false)),
                 new CsrfFilter(new BrowserPolicy.Csrf("csrf", origins, true)),
-                new RequestLimitsFilter(
-                        new RequestLimits("limits", 100, 100, List.of("application/json"), true)));
+                new RequestLimitsFilter(new RequestLimits("limits", 100, 100, List.of("application/json"), true)));
     }
 
     @ParameterizedTest

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.weir.node.cluster.ClusterCalls;
-import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.routing.CompilerPorts;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
@@ -42,9 +40,7 @@ final class IssuedSessionsTest {
     }
 
     private static TestGateway gateway(SessionService sessions, Object document) {
-        return TestGateway.start(
-                ports -> ports.with(SessionService.class, sessions),
-                document.toString());
+        return TestGateway.start(ports -> ports.with(SessionService.class, sessions), document.toString());
     }
 
     /** Issues what a request asks for in {@code X-Issue}, and responds with its name. */

@@ -1,10 +1,5 @@
 package io.weir.node.testkit;
 
-import java.time.InstantSource;
-import io.weir.policy.api.testkit.LocalState;
-import io.weir.node.state.PolicyStates;
-import io.weir.node.state.NodeServices;
-import io.weir.policy.api.Caches;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.SessionRevoker;
@@ -23,11 +18,16 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
+import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.testkit.LocalState;
 import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -104,7 +104,28 @@ public final class FakePorts {
             HostResolver resolver,
             Certificates certificates,
             BackendTls.Compiler backendTls) {
-        return new CompilerPorts(statuses, resolver, certificates, backendTls, NO_SECRETS, new ConfigFiles(Path.of("")), Runnable::run, NodeServices.NONE.with(PolicyStates.class, policy -> new LocalState(InstantSource.system())).with(Limiters.class, limiters).with(SessionService.class, NO_SESSIONS).with(Revocations.class, Revocations.NONE).with(HttpCalls.class, FakePorts::nobodyThere).with(IdentityProviders.class, new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS)).with(ReplayDetector.class, new LocalReplays()).with(Caches.class, new CacheStores()).with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {})).with(StoredConsumers.class, StoredConsumers.NONE));
+        return new CompilerPorts(
+                statuses,
+                resolver,
+                certificates,
+                backendTls,
+                NO_SECRETS,
+                new ConfigFiles(Path.of("")),
+                Runnable::run,
+                NodeServices.NONE
+                        .with(PolicyStates.class, policy -> new LocalState(InstantSource.system()))
+                        .with(Limiters.class, limiters)
+                        .with(SessionService.class, NO_SESSIONS)
+                        .with(Revocations.class, Revocations.NONE)
+                        .with(HttpCalls.class, FakePorts::nobodyThere)
+                        .with(
+                                IdentityProviders.class,
+                                new IdentityProviders(
+                                        FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS))
+                        .with(ReplayDetector.class, new LocalReplays())
+                        .with(Caches.class, new CacheStores())
+                        .with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {}))
+                        .with(StoredConsumers.class, StoredConsumers.NONE));
     }
 
     /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */
@@ -115,8 +136,25 @@ public final class FakePorts {
 
     public static UnaryOperator<CompilerPorts> asking(
             HttpCalls calls, Secrets secrets, Sealer sealing, Revocations revocations, Executor workers) {
-        return ports -> new CompilerPorts(ports.statuses(), ports.resolver(), ports.certificates(), ports.backendTls(), secrets, ports.files(), workers, ports.services().with(Revocations.class, revocations).with(HttpCalls.class, calls).with(IdentityProviders.class, new IdentityProviders(
-                        calls, secrets, sealing, workers, revocations instanceof SessionRevoker ends ? ends : NO_ENDS)));
+        return ports -> new CompilerPorts(
+                ports.statuses(),
+                ports.resolver(),
+                ports.certificates(),
+                ports.backendTls(),
+                secrets,
+                ports.files(),
+                workers,
+                ports.services()
+                        .with(Revocations.class, revocations)
+                        .with(HttpCalls.class, calls)
+                        .with(
+                                IdentityProviders.class,
+                                new IdentityProviders(
+                                        calls,
+                                        secrets,
+                                        sealing,
+                                        workers,
+                                        revocations instanceof SessionRevoker ends ? ends : NO_ENDS)));
     }
 
     /** The same ports, but for whose word counts about what came before. */

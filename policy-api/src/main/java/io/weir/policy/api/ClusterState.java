@@ -1,8 +1,8 @@
 package io.weir.policy.api;
 
-import java.util.concurrent.CompletionStage;
-import java.util.Optional;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The state that all nodes share for one policy, by its name. Thread-safe, never blocks. A filter waits for a result with {@link
@@ -12,39 +12,39 @@ import java.time.Instant;
  * the result fails, and a change may have taken effect all the same. Times are those of the calling node's clock.
  */
 public interface ClusterState {
-/** In UTF-8. */
-int MAX_VALUE_BYTES = 4096;
+    /** In UTF-8. */
+    int MAX_VALUE_BYTES = 4096;
 
-/** A token bucket for each key, as with {@code rate-limit}. Call it when the filter is made. */
-Limit limit(double perSecond, long burst);
+    /** A token bucket for each key, as with {@code rate-limit}. Call it when the filter is made. */
+    Limit limit(double perSecond, long burst);
 
-/**
- * Adds an amount to the sum of a key, unless that would then exceed the ceiling.
- *
- * @param periodEnd identifies the sum together with the key. The sum is deleted some time afterwards
- * @return empty if the amount does not fit
- */
-CompletionStage<Optional<Reservation>> reserve(String key, long amount, long ceiling, Instant periodEnd);
+    /**
+     * Adds an amount to the sum of a key, unless that would then exceed the ceiling.
+     *
+     * @param periodEnd identifies the sum together with the key. The sum is deleted some time afterwards
+     * @return empty if the amount does not fit
+     */
+    CompletionStage<Optional<Reservation>> reserve(String key, long amount, long ceiling, Instant periodEnd);
 
-/** Gives the key an empty value, unless it has a value. Of concurrent calls on all nodes, at most one gets true. */
-CompletionStage<Boolean> claim(String key, Instant until);
+    /** Gives the key an empty value, unless it has a value. Of concurrent calls on all nodes, at most one gets true. */
+    CompletionStage<Boolean> claim(String key, Instant until);
 
-/** Replaces the value of the key, or its claim. */
-CompletionStage<Void> put(String key, String value, Instant until);
+    /** Replaces the value of the key, or its claim. */
+    CompletionStage<Void> put(String key, String value, Instant until);
 
-CompletionStage<Optional<String>> get(String key);
+    CompletionStage<Optional<String>> get(String key);
 
-/** Removes the value or the claim. */
-CompletionStage<Void> remove(String key);
+    /** Removes the value or the claim. */
+    CompletionStage<Void> remove(String key);
 
-interface Limit {
-/** Whether there was a token. Usually complete at once, without a message. */
-CompletionStage<Boolean> take(String key);
-}
+    interface Limit {
+        /** Whether there was a token. Usually complete at once, without a message. */
+        CompletionStage<Boolean> take(String key);
+    }
 
-/** It counts in full unless it is settled. */
-interface Reservation {
-/** Replaces the reserved amount, even if the sum then exceeds the ceiling. Only the first call counts. */
-CompletionStage<Void> settle(long amount);
-}
+    /** It counts in full unless it is settled. */
+    interface Reservation {
+        /** Replaces the reserved amount, even if the sum then exceeds the ceiling. Only the first call counts. */
+        CompletionStage<Void> settle(long amount);
+    }
 }

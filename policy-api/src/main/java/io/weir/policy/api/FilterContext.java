@@ -1,6 +1,5 @@
 package io.weir.policy.api;
 
-import java.util.concurrent.CompletionStage;
 import io.weir.config.model.Route.Rewrite;
 import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.protocol.http.Problem;
@@ -8,6 +7,7 @@ import io.weir.protocol.http.RequestHead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -77,18 +77,21 @@ public interface FilterContext {
     void resume(Filter.Outcome outcome);
 
     /**
- * Goes on with the result of asynchronous work, on the request's loop. A filter returns what this returns. If the work fails, the
- * request gets 503 {@code undecided}.
- *
- * @param then decides about the request, and may wait again. It is not called if the request has ended
- */
-default <T> Filter.Outcome await(CompletionStage<T> work, Function<T, Filter.Outcome> then) {
-Executor loop = loop();
-work.whenComplete((result, failure) -> loop.execute(() -> resume(failure == null ? then.apply(result) : deny(Problem.of(503, "undecided", "A policy could not decide")))));
-return Filter.Outcome.WAIT;
-}
+     * Goes on with the result of asynchronous work, on the request's loop. A filter returns what this returns. If the work fails, the
+     * request gets 503 {@code undecided}.
+     *
+     * @param then decides about the request, and may wait again. It is not called if the request has ended
+     */
+    default <T> Filter.Outcome await(CompletionStage<T> work, Function<T, Filter.Outcome> then) {
+        Executor loop = loop();
+        work.whenComplete((result, failure) -> loop.execute(() -> resume(
+                failure == null
+                        ? then.apply(result)
+                        : deny(Problem.of(503, "undecided", "A policy could not decide")))));
+        return Filter.Outcome.WAIT;
+    }
 
-/** The route that matched, or the version of an API. */
+    /** The route that matched, or the version of an API. */
     interface RouteInfo {
         /** The route's name, or {@code api/version}. */
         String name();

@@ -55,9 +55,9 @@ public interface PolicyModule extends PolicyKind.Provider {
         BoundedWork workers(int maxWaiting);
 
         /** What all nodes share for this policy. It outlives revisions and restarts. */
-ClusterState clusterState(Policy policy);
+        ClusterState clusterState(Policy policy);
 
-/** The result of {@link #openCaches}. */
+        /** The result of {@link #openCaches}. */
         Caches caches();
 
         /** The headers in which backends get the client's identity. */

@@ -4,7 +4,6 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
-import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.RequestInputs;
@@ -75,9 +74,7 @@ public record RouteRules(
         for (Policy policy : policies) {
             boolean edits = policy instanceof Policy.Headers headers
                     && !headers.request().isEmpty();
-            if (edits
-                    || changesBodies(policy)
-                    || PolicyKind.of(policy).has(PolicyKind.Rule.VARIES_RESPONSES)) {
+            if (edits || changesBodies(policy) || PolicyKind.of(policy).has(PolicyKind.Rule.VARIES_RESPONSES)) {
 
                 text.append(policy);
             }

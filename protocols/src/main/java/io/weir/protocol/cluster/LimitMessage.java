@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Messages to the owner of a limit partition ({@code docs/limits.md}). Timestamps named {@code …Sent} are only echoed
+ * Messages to the owner of a limit partition ({@code docs/dev/limits.md}). Timestamps named {@code …Sent} are only echoed
  * to their sender.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")

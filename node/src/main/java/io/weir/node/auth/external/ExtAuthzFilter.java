@@ -1,6 +1,5 @@
 package io.weir.node.auth.external;
 
-
 import io.weir.node.state.CoreContext;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;

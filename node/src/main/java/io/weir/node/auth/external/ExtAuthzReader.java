@@ -1,8 +1,7 @@
 package io.weir.node.auth.external;
 
-import io.weir.config.parse.ValueParsers;
 import io.weir.config.parse.MappingReader;
-import io.weir.node.auth.external.ExtAuthzPolicy;
+import io.weir.config.parse.ValueParsers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +12,7 @@ final class ExtAuthzReader {
 
     static ExtAuthzPolicy read(String name, MappingReader fields) {
         String upstream = fields.upstream("upstream");
-Map<String, String> context = new HashMap<>();
+        Map<String, String> context = new HashMap<>();
         fields.pairs("context", "a mapping such as { team: shop }", (key, value, place) -> context.put(key, value));
         ExtAuthzPolicy policy = new ExtAuthzPolicy(
                 name,

@@ -1,7 +1,5 @@
 package io.weir.node.browser.decide;
 
-
-import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;

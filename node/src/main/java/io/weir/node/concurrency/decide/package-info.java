@@ -1,4 +1,4 @@
-/** Slots, queues and their protocol ({@code docs/concurrency.md}). Start with {@code SlotNode}. The caller supplies the time. */
+/** Slots, queues and their protocol ({@code docs/dev/concurrency.md}). Start with {@code SlotNode}. The caller supplies the time. */
 @NullMarked
 package io.weir.node.concurrency.decide;
 

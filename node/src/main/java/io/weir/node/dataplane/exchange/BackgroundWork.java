@@ -1,14 +1,14 @@
 package io.weir.node.dataplane.exchange;
 
-import java.util.function.Function;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import io.weir.policy.api.PeerDirectory.PeerReplyListener;
-import io.weir.policy.api.PeerDirectory;
-import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.Filter;
-import io.weir.node.state.PeerPlan;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.PeerPlan;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.PeerDirectory;
+import io.weir.policy.api.PeerDirectory.PeerReplyListener;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** What a filter starts beside its request: repetitions without a client, calls to other caches, and timers. Confined to its loop. */
 record BackgroundWork(Exchange exchange, LoopExchanges traffic) implements FilterContext.Background {
@@ -29,7 +29,8 @@ record BackgroundWork(Exchange exchange, LoopExchanges traffic) implements Filte
     public void schedule(Duration delay, Runnable then) {
         CoreContext.PluginCall caller = exchange.context.plugin;
         long began = exchange.record.startNanos;
-        exchange.loop.events()
+        exchange.loop
+                .events()
                 .schedule(
                         caller == null ? then : () -> exchange.context.runForPlugin(then, caller, began),
                         delay.toNanos(),

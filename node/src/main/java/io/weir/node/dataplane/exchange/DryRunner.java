@@ -252,7 +252,9 @@ public final class DryRunner {
             return plan == null
                     ? null
                     : plan.with(
-                            filters.wrap(plan.filters(), context -> inPlaceOfForwarding(((ExchangeContext) context).exchange)),
+                            filters.wrap(
+                                    plan.filters(),
+                                    context -> inPlaceOfForwarding(((ExchangeContext) context).exchange)),
                             SecretHeaders.NONE);
         }
 

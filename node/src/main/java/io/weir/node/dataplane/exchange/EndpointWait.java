@@ -112,7 +112,10 @@ final class EndpointWait {
             queues.put(
                     status,
                     slots.await(
-                            endpoint, exchange.context, exchange.loop.events(), admission -> onAdmission(status, admission)));
+                            endpoint,
+                            exchange.context,
+                            exchange.loop.events(),
+                            admission -> onAdmission(status, admission)));
         }
     }
 

@@ -1,13 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.netty.buffer.ByteBuf;
 import io.weir.config.formation.OtlpSettings;
-import io.weir.config.model.Importance;
-import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
-import io.weir.node.websocket.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.DataPlaneProblems.ProblemBody;
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
@@ -17,56 +12,28 @@ import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.upstream.BoundConnections;
-import io.weir.node.state.CallContext;
-import io.weir.node.state.CoreContext;
-import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.NodeResources;
-import io.weir.node.state.PeerPlan;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
-import io.weir.node.state.UpstreamPlan;
-import io.weir.node.state.decide.LocationRewriter;
-import io.weir.node.state.decide.Slot;
-import io.weir.policy.api.ClientResponse;
-import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
-import io.weir.policy.api.PeerDirectory;
-import io.weir.policy.api.PeerDirectory.PeerReplyListener;
-import io.weir.policy.api.RequestBody;
-import io.weir.policy.api.RequestIds;
-import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
-import io.weir.policy.api.UpstreamRequest;
 import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.HeadFault;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedRequest;
-import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
-import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +74,7 @@ public final class Exchange {
     final ExchangeRecord record = new ExchangeRecord();
     final GrpcCall call = new GrpcCall();
     final RequestId requestId = new RequestId();
-final ExchangeContext context;
+    final ExchangeContext context;
     /** Empty before the request is routed, and after {@link #releaseRevision}. */
     Snapshot snapshot = Snapshot.EMPTY;
 
@@ -143,7 +110,7 @@ final ExchangeContext context;
     Exchange(LoopExchanges traffic) {
         this.loop = traffic.loop();
         this.traffic = traffic;
-this.context = new ExchangeContext(this, traffic);
+        this.context = new ExchangeContext(this, traffic);
         this.parser = RequestParser.acceptingHiddenParents(request);
         this.forwarding = new Forwarder(this, traffic);
         OtlpSettings.Sampling sampling = loop.recorder().sampling();
@@ -160,7 +127,7 @@ this.context = new ExchangeContext(this, traffic);
         call.clear();
         forwarding.clear();
         serving.clear();
-context.clear();
+        context.clear();
         snapshot = Snapshot.EMPTY;
         preparedRoute = null;
         webSocket = false;
@@ -409,10 +376,6 @@ context.clear();
         }
     }
 
-
-
-
-
     private void runFilters() {
         Filter[] filters = route().filters();
         while (nextFilter < filters.length || held.isDue()) {
@@ -451,7 +414,8 @@ context.clear();
             return true;
         }
         record.onHold = context.upstream().admission().isOnHold();
-        long total = route().overrides().timeouts(context.upstream().model()).total().toNanos();
+        long total =
+                route().overrides().timeouts(context.upstream().model()).total().toNanos();
         long end = Math.min(call.deadline(), total == 0 ? Long.MAX_VALUE : record.startNanos + total);
         if (phase == Phase.AWAIT && end != Long.MAX_VALUE) {
             client().setDeadline(end);
@@ -689,7 +653,7 @@ context.clear();
     /** Returns this object to the pool, unless a pending filter may still call back. */
     private void recycle() {
         setWeight(0);
-context.cancelDelay();
+        context.cancelDelay();
         traffic.identified().leave(this);
         held.clear();
         response.live = null; // these may hold a whole body
@@ -826,12 +790,6 @@ context.cancelDelay();
         return client() instanceof DiscardingClientStream && !isNeededByOthers() && !response.isMeteredWithoutClient();
     }
 
-
-
-
-
-
-
     void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {
         background = true;
         boolean read = parser.parseWhole(RepeatedHead.of(first.request, first.match.isForwardedAsSent()));
@@ -917,10 +875,6 @@ context.cancelDelay();
         return known;
     }
 
-
-
-
-
     RoutePlan route() {
         RoutePlan known = record.route;
         if (known == null) {
@@ -928,86 +882,4 @@ context.cancelDelay();
         }
         return known;
     }
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
 }

@@ -1,88 +1,110 @@
 package io.weir.node.dataplane.exchange;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.UnaryOperator;
-import java.util.function.Supplier;
-import java.util.function.Function;
-import java.util.function.Consumer;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
-import java.util.concurrent.Executor;
-import java.util.Optional;
-import java.util.Map;
-import java.time.Duration;
-import java.nio.charset.StandardCharsets;
-import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.Problem;
-import io.weir.protocol.http.ParsedResponse;
-import io.weir.protocol.grpc.GrpcCode;
-import io.weir.policy.api.UpstreamRequest;
-import io.weir.policy.api.RouteMatch;
-import io.weir.policy.api.ResponseTranslation;
-import io.weir.policy.api.RequestIds;
-import io.weir.policy.api.RequestBody;
-import io.weir.policy.api.Identity;
-import io.weir.policy.api.Filter;
-import io.weir.policy.api.ClientTls;
-import io.weir.policy.api.ClientResponse;
-import io.weir.node.state.decide.Slot;
-import io.weir.node.state.decide.LocationRewriter;
-import io.weir.node.state.UpstreamPlan;
-import io.weir.node.state.Routing;
-import io.weir.node.state.RoutePlan;
-import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.CoreContext;
-import io.weir.node.state.CallContext;
-import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.websocket.WebSocketPolicy;
-import io.weir.config.model.Policy;
 import io.weir.config.model.Importance;
-import java.util.concurrent.CompletionStage;
+import io.weir.config.model.Policy;
+import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.state.CallContext;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.RoutePlan;
+import io.weir.node.state.Routing;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.decide.LocationRewriter;
+import io.weir.node.state.decide.Slot;
+import io.weir.node.websocket.WebSocketPolicy;
+import io.weir.policy.api.ClientResponse;
+import io.weir.policy.api.ClientTls;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.RequestBody;
+import io.weir.policy.api.RequestIds;
+import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.RouteMatch;
+import io.weir.policy.api.UpstreamRequest;
+import io.weir.protocol.grpc.GrpcCode;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A request as its filters see it, and what they have decided about it. Reused; confined to its loop. */
 final class ExchangeContext implements CoreContext, Routing.Sessions {
-final Exchange exchange;
-final HeldSlots slots = new HeldSlots();
+    final Exchange exchange;
+    final HeldSlots slots = new HeldSlots();
 
-@Nullable Identity identity;
-@Nullable Problem denied;
-@Nullable PluginCall plugin;
-@Nullable Consumer<ParsedResponse> headListener;
-long extraWaitNanos;
-long tunnelIdleNanos;
-long tunnelLifetimeNanos;
+    @Nullable
+    Identity identity;
 
-private final LoopContext loop;
-private final LoopExchanges traffic;
-private final Background background;
-private @Nullable UpstreamPlan target;
-private @Nullable String stuckTo;
-private @Nullable Future<?> delay;
+    @Nullable
+    Problem denied;
 
-ExchangeContext(Exchange exchange, LoopExchanges traffic) {
-this.exchange = exchange; this.traffic = traffic; this.loop = traffic.loop();
-background = new BackgroundWork(exchange, traffic);
-}
+    @Nullable
+    PluginCall plugin;
 
-void clear() {
-identity = null; denied = null; plugin = null; headListener = null; target = null; stuckTo = null;
-extraWaitNanos = 0;
-tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
-tunnelLifetimeNanos = 0;
-}
+    @Nullable
+    Consumer<ParsedResponse> headListener;
 
-/** Call at the end, so that it does not keep an abandoned request in memory. */
-void cancelDelay() {
-if (delay != null) { delay.cancel(false); delay = null; }
-}
+    long extraWaitNanos;
+    long tunnelIdleNanos;
+    long tunnelLifetimeNanos;
 
-@Override
-public RoutePlan route() { return exchange.route(); }
+    private final LoopContext loop;
+    private final LoopExchanges traffic;
+    private final Background background;
+    private @Nullable UpstreamPlan target;
+    private @Nullable String stuckTo;
+    private @Nullable Future<?> delay;
 
-@Override
-public void resume(Filter.Outcome outcome) { exchange.resume(outcome); }
+    ExchangeContext(Exchange exchange, LoopExchanges traffic) {
+        this.exchange = exchange;
+        this.traffic = traffic;
+        this.loop = traffic.loop();
+        background = new BackgroundWork(exchange, traffic);
+    }
+
+    void clear() {
+        identity = null;
+        denied = null;
+        plugin = null;
+        headListener = null;
+        target = null;
+        stuckTo = null;
+        extraWaitNanos = 0;
+        tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
+        tunnelLifetimeNanos = 0;
+    }
+
+    /** Call at the end, so that it does not keep an abandoned request in memory. */
+    void cancelDelay() {
+        if (delay != null) {
+            delay.cancel(false);
+            delay = null;
+        }
+    }
+
+    @Override
+    public RoutePlan route() {
+        return exchange.route();
+    }
+
+    @Override
+    public void resume(Filter.Outcome outcome) {
+        exchange.resume(outcome);
+    }
 
     @Override
     public @Nullable ClientTls tls() {
@@ -169,7 +191,9 @@ public void resume(Filter.Outcome outcome) { exchange.resume(outcome); }
     @Override
     public Filter.Outcome injectDelay(long nanos, Runnable then) {
         exchange.record.faultDelayed = true;
-        long left = exchange.call.deadline() == Long.MAX_VALUE ? Long.MAX_VALUE : exchange.call.deadline() - System.nanoTime();
+        long left = exchange.call.deadline() == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : exchange.call.deadline() - System.nanoTime();
         Runnable next = left > nanos ? then : () -> exchange.resume(deny(DataPlaneProblems.TOTAL_TIMEOUT));
         delay = loop.events().schedule(next, Math.min(nanos, left), TimeUnit.NANOSECONDS);
         extendWait(nanos);
@@ -246,21 +270,25 @@ public void resume(Filter.Outcome outcome) { exchange.resume(outcome); }
     }
 
     @Override
-public <T> Filter.Outcome await(CompletionStage<T> work, Function<T, Filter.Outcome> then) {
-if (work instanceof CompletableFuture<T> future && future.isDone() && !future.isCompletedExceptionally()) { return then.apply(future.join()); }
-Executor own = loop();
-long began = exchange.record.startNanos;
-work.whenComplete((result, failure) -> own.execute(() -> {
-if (exchange.phase() == Phase.AWAIT && began == exchange.record.startNanos) {
-try {
-exchange.resume(failure == null ? then.apply(result) : deny(DataPlaneProblems.UNDECIDED));
-} catch (RuntimeException e) { exchange.failed(e); }
-}
-}));
-return Filter.Outcome.WAIT;
-}
+    public <T> Filter.Outcome await(CompletionStage<T> work, Function<T, Filter.Outcome> then) {
+        if (work instanceof CompletableFuture<T> future && future.isDone() && !future.isCompletedExceptionally()) {
+            return then.apply(future.join());
+        }
+        Executor own = loop();
+        long began = exchange.record.startNanos;
+        work.whenComplete((result, failure) -> own.execute(() -> {
+            if (exchange.phase() == Phase.AWAIT && began == exchange.record.startNanos) {
+                try {
+                    exchange.resume(failure == null ? then.apply(result) : deny(DataPlaneProblems.UNDECIDED));
+                } catch (RuntimeException e) {
+                    exchange.failed(e);
+                }
+            }
+        }));
+        return Filter.Outcome.WAIT;
+    }
 
-/** @param began tells the request from a later one of this exchange */
+    /** @param began tells the request from a later one of this exchange */
     void runForPlugin(Runnable task, PluginCall caller, long began) {
         try {
             task.run();

@@ -219,7 +219,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     void onSlot(EndpointPlan endpoint, Slot taken) {
         wait = null;
         slot = taken;
-        if (exchange.response.sessionCookie != null || !loop.picker().keepsSession(rules().plan, endpoint, exchange.context)) {
+        if (exchange.response.sessionCookie != null
+                || !loop.picker().keepsSession(rules().plan, endpoint, exchange.context)) {
             loop.picker().beginSession(rules().plan, endpoint, exchange.context);
         }
         attemptAt(endpoint, null);

@@ -94,7 +94,8 @@ final class RetryState {
      * stale or closing connection is eligible again.
      */
     private @Nullable EndpointPlan pick(UpstreamPlan plan) {
-        EndpointPlan endpoint = loop.picker().pick(plan, exchange.context, loop.counters(), excluded, (int) loop.random());
+        EndpointPlan endpoint =
+                loop.picker().pick(plan, exchange.context, loop.counters(), excluded, (int) loop.random());
         boolean innocent = lastFailure == UpstreamFailure.RESET && reused || lastFailure == UpstreamFailure.REFUSED;
         if (endpoint == null && innocent) {
             return loop.picker().pick(plan, exchange.context, loop.counters(), 0, (int) loop.random());
@@ -112,7 +113,8 @@ final class RetryState {
     }
 
     List<EndpointPlan> candidates(EndpointPlan picked) {
-        return loop.picker().candidates(rules().plan, picked, exchange.context, loop.counters(), excluded, (int) loop.random());
+        return loop.picker()
+                .candidates(rules().plan, picked, exchange.context, loop.counters(), excluded, (int) loop.random());
     }
 
     /** Goes on with the upstream of a newer revision. Endpoints that have failed stay excluded. */
@@ -183,7 +185,8 @@ final class RetryState {
                                 false)
                         .isRetry();
         return retried
-                && loop.picker().pick(plan, exchange.context, loop.counters(), excluded | plan.bit(slow), (int) loop.random())
+                && loop.picker().pick(plan, exchange.context, loop.counters(), excluded | plan.bit(slow), (int)
+                                loop.random())
                         != null;
     }
 

@@ -1,9 +1,9 @@
 package io.weir.node.routing.decide;
 
-import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.PolicyKind;
+import io.weir.node.browser.decide.BrowserPolicy;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;

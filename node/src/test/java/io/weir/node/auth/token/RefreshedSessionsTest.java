@@ -1,10 +1,9 @@
 package io.weir.node.auth.token;
 
-import io.weir.node.auth.Revocations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.auth.ReplayDetector;
-import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.HttpCalls;
@@ -80,7 +79,21 @@ class RefreshedSessionsTest {
                             FakePorts.asking(calls, secrets, revocations, workers)
                                     .apply(plain),
                             replays);
-                    return new CompilerPorts(ports.statuses(), ports.resolver(), ports.certificates(), ports.backendTls(), secrets, ports.files(), workers, ports.services().with(Revocations.class, revocations).with(HttpCalls.class, calls).with(IdentityProviders.class, new IdentityProviders(calls, secrets, Secret.of(1), workers, revocations, clock)));
+                    return new CompilerPorts(
+                            ports.statuses(),
+                            ports.resolver(),
+                            ports.certificates(),
+                            ports.backendTls(),
+                            secrets,
+                            ports.files(),
+                            workers,
+                            ports.services()
+                                    .with(Revocations.class, revocations)
+                                    .with(HttpCalls.class, calls)
+                                    .with(
+                                            IdentityProviders.class,
+                                            new IdentityProviders(
+                                                    calls, secrets, Secret.of(1), workers, revocations, clock)));
                 },
                 Documents.to(backend)
                         .route("policies: [in]")

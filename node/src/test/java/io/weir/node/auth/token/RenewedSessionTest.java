@@ -1,6 +1,5 @@
 package io.weir.node.auth.token;
 
-import io.weir.policy.api.Caches;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Credential;
@@ -13,7 +12,6 @@ import io.weir.node.auth.AuthenticateFilter;
 import io.weir.node.auth.AuthenticationState;
 import io.weir.node.auth.ConsumerIndex;
 import io.weir.node.auth.Revocations;
-import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -22,6 +20,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.TestExchange;
+import io.weir.policy.api.Caches;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
@@ -73,7 +72,18 @@ final class RenewedSessionTest {
 
     private AuthenticateFilter filter() {
         CompilerPorts plain = FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE);
-        CompilerPorts ports = new CompilerPorts(plain.statuses(), plain.resolver(), plain.certificates(), plain.backendTls(), SECRETS, plain.files(), plain.workers(), plain.services().with(HttpCalls.class, NOBODY).with(IdentityProviders.class, providers).with(Caches.class, new CacheStores()));
+        CompilerPorts ports = new CompilerPorts(
+                plain.statuses(),
+                plain.resolver(),
+                plain.certificates(),
+                plain.backendTls(),
+                SECRETS,
+                plain.files(),
+                plain.workers(),
+                plain.services()
+                        .with(HttpCalls.class, NOBODY)
+                        .with(IdentityProviders.class, providers)
+                        .with(Caches.class, new CacheStores()));
         return AuthenticateFilter.of(
                 Policy.Authenticate.of("in", Requirement.anyOf(OIDC)),
                 new ConsumerIndex(List.of(), Revocations.NONE),

@@ -1,10 +1,7 @@
 package io.weir.node.browser.decide;
 
-import io.weir.node.browser.decide.Preflight;
-import io.weir.node.browser.decide.CorsRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.weir.node.browser.decide;
 
-import io.weir.node.browser.decide.OriginSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Allocations;

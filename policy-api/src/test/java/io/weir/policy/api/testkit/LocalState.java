@@ -1,79 +1,93 @@
 package io.weir.policy.api.testkit;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.Map;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.HashMap;
-import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
-import java.util.Optional;
-import java.time.Instant;
 import io.weir.policy.api.ClusterState;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The state of a policy in memory, for tests. */
 public final class LocalState implements ClusterState {
-private final InstantSource clock;
-private final Map<List<Object>, Long> sums = new HashMap<>();
-private final Map<String, Value> values = new HashMap<>();
+    private final InstantSource clock;
+    private final Map<List<Object>, Long> sums = new HashMap<>();
+    private final Map<String, Value> values = new HashMap<>();
 
-private record Value(String text, Instant until) {}
+    private record Value(String text, Instant until) {}
 
-private record Bucket(double tokens, long millis) {}
+    private record Bucket(double tokens, long millis) {}
 
-public LocalState(InstantSource clock) { this.clock = clock; }
+    public LocalState(InstantSource clock) {
+        this.clock = clock;
+    }
 
-@Override
-public Limit limit(double perSecond, long burst) {
-Map<String, Bucket> buckets = new HashMap<>();
-return key -> {
-synchronized (buckets) {
-long now = clock.millis();
-Bucket before = buckets.getOrDefault(key, new Bucket((double) burst, now));
-double tokens = Math.min((double) burst, before.tokens + (now - before.millis) * perSecond / 1000);
-buckets.put(key, new Bucket(tokens >= 1 ? tokens - 1 : tokens, now));
-return CompletableFuture.completedFuture(tokens >= 1);
-}
-};
-}
+    @Override
+    public Limit limit(double perSecond, long burst) {
+        Map<String, Bucket> buckets = new HashMap<>();
+        return key -> {
+            synchronized (buckets) {
+                long now = clock.millis();
+                Bucket before = buckets.getOrDefault(key, new Bucket((double) burst, now));
+                double tokens = Math.min((double) burst, before.tokens + (now - before.millis) * perSecond / 1000);
+                buckets.put(key, new Bucket(tokens >= 1 ? tokens - 1 : tokens, now));
+                return CompletableFuture.completedFuture(tokens >= 1);
+            }
+        };
+    }
 
-@Override
-public synchronized CompletionStage<Optional<Reservation>> reserve(String key, long amount, long ceiling, Instant periodEnd) {
-List<Object> sum = List.of(key, periodEnd);
-if (amount > ceiling - sums.getOrDefault(sum, 0L)) { return CompletableFuture.completedFuture(Optional.empty()); }
-add(sum, amount);
-AtomicBoolean settled = new AtomicBoolean();
-return CompletableFuture.completedFuture(Optional.of(actual -> add(sum, settled.getAndSet(true) ? 0 : actual - amount)));
-}
+    @Override
+    public synchronized CompletionStage<Optional<Reservation>> reserve(
+            String key, long amount, long ceiling, Instant periodEnd) {
+        List<Object> sum = List.of(key, periodEnd);
+        if (amount > ceiling - sums.getOrDefault(sum, 0L)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        add(sum, amount);
+        AtomicBoolean settled = new AtomicBoolean();
+        return CompletableFuture.completedFuture(
+                Optional.of(actual -> add(sum, settled.getAndSet(true) ? 0 : actual - amount)));
+    }
 
-private synchronized CompletionStage<Void> add(List<Object> sum, long amount) {
-sums.merge(sum, amount, Long::sum);
-return CompletableFuture.completedFuture(null);
-}
+    private synchronized CompletionStage<Void> add(List<Object> sum, long amount) {
+        sums.merge(sum, amount, Long::sum);
+        return CompletableFuture.completedFuture(null);
+    }
 
-@Override
-public synchronized CompletionStage<Boolean> claim(String key, Instant until) {
-return find(key).isPresent() ? CompletableFuture.completedFuture(false) : put(key, "", until).thenApply(done -> true);
-}
+    @Override
+    public synchronized CompletionStage<Boolean> claim(String key, Instant until) {
+        return find(key).isPresent()
+                ? CompletableFuture.completedFuture(false)
+                : put(key, "", until).thenApply(done -> true);
+    }
 
-@Override
-public synchronized CompletionStage<Void> put(String key, String value, Instant until) {
-if (value.getBytes(StandardCharsets.UTF_8).length > MAX_VALUE_BYTES) { throw new IllegalArgumentException("expected a value of at most " + MAX_VALUE_BYTES + " bytes"); }
-values.put(key, new Value(value, until));
-return CompletableFuture.completedFuture(null);
-}
+    @Override
+    public synchronized CompletionStage<Void> put(String key, String value, Instant until) {
+        if (value.getBytes(StandardCharsets.UTF_8).length > MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException("expected a value of at most " + MAX_VALUE_BYTES + " bytes");
+        }
+        values.put(key, new Value(value, until));
+        return CompletableFuture.completedFuture(null);
+    }
 
-@Override
-public synchronized CompletionStage<Optional<String>> get(String key) { return CompletableFuture.completedFuture(find(key)); }
+    @Override
+    public synchronized CompletionStage<Optional<String>> get(String key) {
+        return CompletableFuture.completedFuture(find(key));
+    }
 
-@Override
-public synchronized CompletionStage<Void> remove(String key) {
-values.remove(key);
-return CompletableFuture.completedFuture(null);
-}
+    @Override
+    public synchronized CompletionStage<Void> remove(String key) {
+        values.remove(key);
+        return CompletableFuture.completedFuture(null);
+    }
 
-private Optional<String> find(String key) {
-return Optional.ofNullable(values.get(key)).filter(value -> value.until.isAfter(clock.instant())).map(Value::text);
-}
+    private Optional<String> find(String key) {
+        return Optional.ofNullable(values.get(key))
+                .filter(value -> value.until.isAfter(clock.instant()))
+                .map(Value::text);
+    }
 }

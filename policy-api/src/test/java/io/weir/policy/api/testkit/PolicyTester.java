@@ -1,7 +1,5 @@
 package io.weir.policy.api.testkit;
 
-import java.time.InstantSource;
-import io.weir.policy.api.ClusterState;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
@@ -9,6 +7,7 @@ import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.PolicyKind;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Caches;
+import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
@@ -16,6 +15,7 @@ import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
 import io.weir.protocol.http.HeaderName;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,7 @@ public final class PolicyTester {
     private final class Setup implements PolicyModule.Filters, PolicyModule.Gateway {
         private final GatewayConfig configuration;
         private final RouteRules route;
-private final ClusterState state = new LocalState(InstantSource.system());
+        private final ClusterState state = new LocalState(InstantSource.system());
 
         Setup(GatewayConfig configuration) {
             this.configuration = configuration;
@@ -101,9 +101,13 @@ private final ClusterState state = new LocalState(InstantSource.system());
             return new BoundedWork(Runnable::run, 1, maxWaiting);
         }
 
-        @Override public ClusterState clusterState(Policy policy) { return state; }
+        @Override
+        public ClusterState clusterState(Policy policy) {
+            return state;
+        }
 
-@Override public Caches caches() {
+        @Override
+        public Caches caches() {
             return Caches.NONE;
         }
 

@@ -1,5 +1,5 @@
 /**
- * The lease protocol ({@code docs/limits.md}) under a simulated scheduler: books of {@code decide.limit} on nodes whose clocks
+ * The lease protocol ({@code docs/dev/limits.md}) under a simulated scheduler: books of {@code decide.limit} on nodes whose clocks
  * drift, which crash, pause and lose each other, with the promise checked at every admission. A schedule follows from
  * its seed alone. Open {@code World} first, then {@code LeaseSimulationTest}.
  */
