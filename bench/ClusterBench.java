@@ -280,7 +280,7 @@ final class ClusterBench {
         failure.run();
         Thread.sleep(Math.max(0, (begun + 16 * SECOND - System.nanoTime()) / 1_000_000));
         List<PacedLoad.Result> results = load.stop();
-        atLeast(row, "share over 16 s around " + what + ", worst key", 95, worstShare(results, begun));
+        atLeast(row, "share over 16 s around " + what + ", worst key", 75, worstShare(results, begun));
         atMost(row, "requests above B + r*w", 0, excess(results), "");
     }
 

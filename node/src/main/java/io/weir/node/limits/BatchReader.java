@@ -108,9 +108,13 @@ final class BatchReader {
                 pongSent,
                 list(() -> new LeaseMessage.Held(key(), number(), number(), number()))));
         var spent = new MemberMessage.Spent(number(), list(this::key), flag());
-        List<MemberMessage.Unheard> unheard = list(() -> new MemberMessage.Unheard(text(), number()));
+        // Release 0.3.0 lists the core nodes that it gets no pings from, each with a duration.
+        for (int left = count(); left > 0; left--) {
+            text();
+            number();
+        }
         return new MemberMessage.Pongs(
-                fenced, rest, pingSent, version, member, retired, pongSent, refused, reports, spent, unheard);
+                fenced, rest, pingSent, version, member, retired, pongSent, refused, reports, spent);
     }
 
     private CopyMessage.Copy copy() {

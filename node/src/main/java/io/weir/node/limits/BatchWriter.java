@@ -134,8 +134,8 @@ final class BatchWriter {
                     .number(held.lifeNanos()));
         });
         number(pongs.spent().first()).list(pongs.spent().keys(), this::key);
-        flag(pongs.spent().complete())
-                .list(pongs.unheard(), one -> text(one.member()).number(one.nanos()));
+        flag(pongs.spent().complete());
+        number(0); // an empty list, where release 0.3.0 expects the absent core nodes
     }
 
     private BatchWriter owner(CopyMessage message) {

@@ -48,8 +48,7 @@ final class BatchTest {
                         6,
                         List.of(7),
                         List.of(report),
-                        new MemberMessage.Spent(8, List.of(KEY, OTHER, KEY), false),
-                        List.of(new MemberMessage.Unheard("c", 9))),
+                        new MemberMessage.Spent(8, List.of(KEY, OTHER, KEY), false)),
                 new CopyMessage.Store(1, 2, true, new CopyMessage.Copy(3, List.of("b"), Optional.of(state))),
                 new CopyMessage.Stored(1, 2, 3),
                 new CopyMessage.Fetch(1, 2),
@@ -102,6 +101,20 @@ final class BatchTest {
         assertThat(read(batch))
                 .containsExactly(
                         new LeaseMessage.Ask(key, "a", 1, 2, 3, 4, 5), new LeaseMessage.Return(key, "a", 1, 0));
+    }
+
+    @Test
+    void pongsKeepTheListOfAbsentNodesThatRelease030Has() {
+        var pongs = new MemberMessage.Pongs(
+                false, false, 1, 2, true, false, 3, List.of(), List.of(), MemberMessage.Spent.NOTHING);
+        BatchWriter writer = new BatchWriter("a");
+        writer.add(pongs);
+        String fields = "08" + "00000204020006" + "0000" + "000002";
+        assertThat(HexFormat.of().formatHex(writer.finish())).isEqualTo("020261" + fields + "00");
+
+        String oneAbsent = "02" + "0263" + "12";
+        assertThat(read(HexFormat.of().parseHex("020261" + fields + oneAbsent + fields + "00")))
+                .containsExactly(pongs, pongs);
     }
 
     @Test

@@ -127,11 +127,8 @@ public final class LimitCell {
     }
 
     private boolean isOwnerMissing(@Nullable LastPing heard, long nowNanos) {
-        if (heard == null) {
-            return nodeLeases.membership().isIsolated(nowNanos);
-        }
-        return key.limit().whenOwnerLost() == Policy.WhenOwnerLost.SHARE
-                ? OwnerWatch.mayHaveShare(heard, nodeLeases.times(), nowNanos)
+        return heard == null
+                ? nodeLeases.membership().isIsolated(nowNanos)
                 : OwnerWatch.isLost(heard, nodeLeases.times(), nowNanos);
     }
 
@@ -160,8 +157,7 @@ public final class LimitCell {
 
     /** The number of equal shares, one of which is this node's; 0 if it has none. */
     private int slots(Share share) {
-        int slots = StandingShares.slots(key, nodeLeases.membership().self, share.members());
-        return share.withoutOwner() ? Math.min(slots, share.members().size() - 1) : slots;
+        return StandingShares.slots(key, nodeLeases.membership().self, share.members());
     }
 
     /**
@@ -202,18 +198,14 @@ public final class LimitCell {
             }
             long empty = later(seen, later(wakes, fullSince));
             long next = empty + interval;
-            if (share.untilNanos() - next < 0) {
+            if (nowNanos - next < 0) {
                 // A newly active share is empty whatever the client did, and the owner may return soon.
                 boolean isFirst = seen - wakes <= 0 && next - nowNanos < WORTH_WAITING_NANOS;
-                // A share that fills faster than the owner's absence is confirmed has tokens only just after that.
-                boolean isUnconfirmed = share.withoutOwner() && share.untilNanos() - (fullSince + interval) < 0;
-                return isFirst || isUnconfirmed || nowNanos - wakes < WORTH_WAITING_NANOS
-                        ? WAIT
-                        : deny(next - share.untilNanos());
+                return isFirst || nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(next - nowNanos);
             }
             if (SHARE_EMPTY.compareAndSet(this, seen, next)) {
                 nodeLeases.shareUsed(share.counted());
-                return (share.untilNanos() - next) / interval;
+                return (nowNanos - next) / interval;
             }
         }
     }

@@ -56,7 +56,6 @@ public final class LimitNode {
 
     private final WitnessCopies copies = new WitnessCopies();
     private final CreditReports reports = new CreditReports();
-    private final AbsentOwners absent;
 
     private final OwnerSearch search = new OwnerSearch();
 
@@ -79,8 +78,7 @@ public final class LimitNode {
         this.network = network;
         this.onGrant = onGrant;
         this.heartbeats = new MemberHeartbeats(self, times, nowNanos);
-        this.absent = new AbsentOwners(self, times);
-        this.owners = new LocalOwners(times, heartbeats, network::send, reports, new OwnerListener());
+        this.owners = new LocalOwners(times, heartbeats, network::send, reports, this::claimChanged);
         this.pings = new PingSender(self, times, heartbeats, reports, owners::claim, network::send, nowNanos);
         this.sweptNanos = nowNanos;
         this.watchedNanos = nowNanos;
@@ -88,16 +86,8 @@ public final class LimitNode {
         this.sweepUntilNanos = nowNanos;
     }
 
-    private final class OwnerListener implements LocalOwners.Listener {
-        @Override
-        public long claimChanged(boolean awaited, long nowNanos) {
-            return pings.claimChanged(awaited, nowNanos);
-        }
-
-        @Override
-        public void withhold(int partition, long untilNanos) {
-            leases.owner(partition).withheldUntil = untilNanos;
-        }
+    private long claimChanged(boolean awaited, long nowNanos) {
+        return pings.claimChanged(awaited, nowNanos);
     }
 
     public void members(LimitMembers current, long nowNanos) {
@@ -126,7 +116,6 @@ public final class LimitNode {
         heartbeats.members(current.joined(), current.edges(), nowNanos);
         pings.members(current, nowNanos);
         directory.members(current);
-        absent.members(current);
         reports.members(current.joined(), nowNanos);
         owners.members(current, nowNanos);
     }
@@ -236,8 +225,7 @@ public final class LimitNode {
                         received.echo(),
                         received.lagNanos(),
                         claim.members());
-                String exceededAt = one.mode() == Mode.EXCEEDED ? member : null;
-                Optional<Pong> pong = leases.ping(ping, received.rest(), exceededAt, nowNanos);
+                Optional<Pong> pong = leases.ping(ping, received.rest(), one.mode(), nowNanos);
                 if (pong.isEmpty()) {
                     refused.add(one.partition());
                     continue;
@@ -270,8 +258,7 @@ public final class LimitNode {
                         nowNanos,
                         refused,
                         held,
-                        spent,
-                        absent.onPings(member, nowNanos)));
+                        spent));
     }
 
     private void onPongs(String member, Pongs pongs, long nowNanos) {
@@ -286,7 +273,6 @@ public final class LimitNode {
         long age = heartbeats.confirmedAge(nowNanos);
         if (age < times.confirmed()) {
             leases.confirmed(nowNanos - age);
-            leases.absent(absent.onPongs(member, pongs, nowNanos - age, nowNanos), nowNanos);
         }
     }
 
@@ -301,7 +287,7 @@ public final class LimitNode {
                 network.route(partition, message);
             }
         }
-        pings.send(leases.isInDoubt() || owners.isWaiting(), leases.isInDoubt() || owners.hasExceeded(), nowNanos);
+        pings.send(leases.isInDoubt() || owners.isWaiting(), leases.isInDoubt(), nowNanos);
         if (nowNanos - sweptNanos >= SWEEP_NANOS) {
             sweptNanos = nowNanos;
             leases.forgetIdle(nowNanos);

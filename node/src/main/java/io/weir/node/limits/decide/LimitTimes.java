@@ -56,21 +56,6 @@ public record LimitTimes(
         return shareEnd + fence + lease;
     }
 
-    /** {@link #silent} in an {@linkplain MemberMessage.Mode#EXCEEDED exceeded} partition. */
-    long exceededSilent() {
-        return lease - ping;
-    }
-
-    /** {@link #wake} in an exceeded partition. Leases from before it was exceeded have ended by then. */
-    long exceededWake() {
-        return lease + lease / 25;
-    }
-
-    /** A member treats a partition as exceeded for this long after a ping has said so. A failed owner is replaced sooner. */
-    long exceededEnd() {
-        return 3 * shareEnd;
-    }
-
     static long later(long one, long other) {
         return one - other > 0 ? one : other;
     }

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** The owners of the partitions that are placed on this node. Not thread-safe. */
 final class LocalOwners {
 
-    /** A partition stays exceeded for this long after a bucket was found empty. */
-    private static final long EXCEEDED_NANOS = 5_000_000_000L;
-
     private final LimitTimes times;
     private final MemberHeartbeats heartbeats;
     private final BiConsumer<String, MemberMessage> network;
@@ -34,16 +31,12 @@ final class LocalOwners {
     private final Set<Owner> waiting = new LinkedHashSet<>();
 
     private int count;
-    private int exceeded;
     private Set<String> neighbours = Set.of();
 
     /** The rest of the node. */
     interface Listener {
         /** See {@link PingSender#claimChanged}. */
         long claimChanged(boolean awaited, long nowNanos);
-
-        /** This node must not use its share of the partition before then. */
-        void withhold(int partition, long untilNanos);
     }
 
     private static final class Owner {
@@ -58,24 +51,18 @@ final class LocalOwners {
         /** A member has seen a newer incarnation. */
         boolean outdated;
 
-        /** Pings sent from {@link #modeNanos} on have this mode. */
-        Mode mode = Mode.USUAL;
-
-        long modeNanos;
+        /** Whether pings grant credit. */
+        boolean onCredit;
 
         /** The period in which pings last granted credit. */
         long creditFromNanos;
 
         long creditUntilNanos;
 
-        /** Until then, members may still treat the partition as exceeded. */
-        long exceededUntilNanos;
-
         Owner(OwnerState state, long sinceNanos) {
             this.state = state;
             this.sinceNanos = sinceNanos;
             this.reporting = state.isRecovering();
-            this.exceededUntilNanos = sinceNanos - 1;
         }
     }
 
@@ -118,7 +105,7 @@ final class LocalOwners {
             return Optional.empty();
         }
         update(owner, nowNanos);
-        setMode(owner, Mode.USUAL, nowNanos);
+        setOnCredit(owner, false, nowNanos);
         owners[partition] = null;
         count--;
         waiting.remove(owner);
@@ -133,8 +120,8 @@ final class LocalOwners {
         List<Claimed> claimed = new ArrayList<>();
         forEach(owner -> {
             if (!owner.outdated) {
-                claimed.add(
-                        new Claimed(owner.state.partition(), owner.state.incarnation(), owner.reporting, owner.mode));
+                Mode mode = owner.onCredit ? Mode.CREDIT : Mode.USUAL;
+                claimed.add(new Claimed(owner.state.partition(), owner.state.incarnation(), owner.reporting, mode));
             }
         });
         return claimed;
@@ -168,7 +155,7 @@ final class LocalOwners {
         if (owner != null) {
             update(owner, nowNanos);
             owner.state.spent(key, nowNanos);
-            chooseMode(owner, nowNanos);
+            announceCredit(owner, nowNanos);
         }
     }
 
@@ -230,10 +217,6 @@ final class LocalOwners {
         }
     }
 
-    boolean hasExceeded() {
-        return exceeded > 0;
-    }
-
     boolean isWaiting() {
         return !waiting.isEmpty();
     }
@@ -259,7 +242,7 @@ final class LocalOwners {
         forEach(owner -> {
             update(owner, nowNanos);
             owner.state.forgetIdle(nowNanos);
-            chooseMode(owner, nowNanos);
+            announceCredit(owner, nowNanos);
             owner.state.offerCredit(nowNanos);
             proceed(owner, nowNanos);
         });
@@ -271,9 +254,6 @@ final class LocalOwners {
     }
 
     private void update(Owner owner, long nowNanos) {
-        if (owner.mode == Mode.EXCEEDED) {
-            heartbeats.feedMajority(owner.state, owner.modeNanos, nowNanos);
-        }
         heartbeats.feed(owner.state, owner.sinceNanos, nowNanos);
         boolean recovering = owner.state.isRecovering();
         owner.state.advance(nowNanos);
@@ -281,7 +261,7 @@ final class LocalOwners {
             heartbeats.feed(owner.state, owner.sinceNanos, nowNanos);
         }
         OwnerCredit credit = owner.state.credit();
-        if (credit.isOutstanding() && !credit.isOpen() && owner.mode != Mode.CREDIT) {
+        if (credit.isOutstanding() && !credit.isOpen() && !owner.onCredit) {
             if (reports.isComplete(owner.creditFromNanos, owner.creditUntilNanos)) {
                 credit.settled();
             } else if (nowNanos - owner.creditUntilNanos >= LimitTimes.longer(times.lease())) {
@@ -291,37 +271,20 @@ final class LocalOwners {
     }
 
     /** Call after each change of the buckets, so that the next ping has its result. */
-    private void chooseMode(Owner owner, long nowNanos) {
-        OwnerState state = owner.state;
-        long sinceEmpty = state.sinceEmpty(nowNanos);
-        boolean isExceeded = sinceEmpty < EXCEEDED_NANOS
-                && (owner.mode == Mode.EXCEEDED || sinceEmpty < times.ping() && heartbeats.canBeMissed(nowNanos));
-        if (isExceeded) {
-            state.credit().close();
-        }
-        setMode(owner, isExceeded ? Mode.EXCEEDED : state.credit().isOpen() ? Mode.CREDIT : Mode.USUAL, nowNanos);
-        state.setExceeded(isExceeded || nowNanos - owner.exceededUntilNanos < 0, nowNanos);
+    private void announceCredit(Owner owner, long nowNanos) {
+        setOnCredit(owner, owner.state.credit().isOpen(), nowNanos);
     }
 
-    private void setMode(Owner owner, Mode next, long nowNanos) {
-        Mode before = owner.mode;
-        if (next == before) {
+    private void setOnCredit(Owner owner, boolean onCredit, long nowNanos) {
+        if (onCredit == owner.onCredit) {
             return;
         }
-        owner.mode = next;
-        owner.modeNanos = listener.claimChanged(before == Mode.CREDIT, nowNanos);
-        if (next == Mode.CREDIT) {
+        owner.onCredit = onCredit;
+        long announcedNanos = listener.claimChanged(!onCredit, nowNanos);
+        if (onCredit) {
             owner.creditFromNanos = nowNanos;
-        } else if (before == Mode.CREDIT) {
-            owner.creditUntilNanos = owner.modeNanos;
-        }
-        if (next == Mode.EXCEEDED) {
-            exceeded++;
-            listener.withhold(owner.state.partition(), nowNanos + SilenceTimeline.LONG_AGO);
-        } else if (before == Mode.EXCEEDED) {
-            exceeded--;
-            owner.exceededUntilNanos = nowNanos + LimitTimes.longer(times.exceededEnd());
-            listener.withhold(owner.state.partition(), owner.exceededUntilNanos);
+        } else {
+            owner.creditUntilNanos = announcedNanos;
         }
     }
 
@@ -344,7 +307,7 @@ final class LocalOwners {
                 break;
             }
         }
-        chooseMode(owner, nowNanos);
+        announceCredit(owner, nowNanos);
         if (!owner.outdated && (state.isRecovering() || state.isCopying() || !owner.deferred.isEmpty())) {
             waiting.add(owner);
         } else if (!waiting.isEmpty()) {

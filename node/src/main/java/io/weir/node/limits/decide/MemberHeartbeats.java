@@ -26,12 +26,6 @@ final class MemberHeartbeats {
     /** When the next new edge node will be known to all. */
     private long agesNanos;
 
-    /** When the last ping was sent that a majority has replied to. */
-    private long majorityNanos;
-
-    /** When a majority replied again after a gap in which other nodes may have found this one {@linkplain AbsentOwners absent}. */
-    private long presentNanos;
-
     /** One member's state. Times are on this node's clock, except {@code pongSent}. */
     private static final class Beat {
         /** Whether it has replied, last to the ping of {@link #contactSent}. */
@@ -68,8 +62,6 @@ final class MemberHeartbeats {
         this.times = times;
         this.begunNanos = nowNanos;
         this.agesNanos = nowNanos;
-        this.majorityNanos = nowNanos - times.exceededEnd();
-        this.presentNanos = nowNanos;
     }
 
     /** Sets the members, excluding joining ones. Call before pinging a new one. */
@@ -154,18 +146,6 @@ final class MemberHeartbeats {
         if (!reply.fenced()) {
             dropped(beat, reply, heardNanos);
         }
-        long age = edges.contains(member) ? Long.MAX_VALUE : contactAge(heardNanos);
-        if (age < heardNanos - majorityNanos) {
-            if (heardNanos - majorityNanos >= LimitTimes.shorter(times.exceededWake())) {
-                presentNanos = heardNanos;
-            }
-            majorityNanos = heardNanos - age;
-        }
-    }
-
-    /** Whether other core nodes could agree on this node's absence, and it would hear from them in time to prevent that. */
-    boolean canBeMissed(long nowNanos) {
-        return roster.voters().size() >= 3 && nowNanos - majorityNanos < times.silent() / 2;
     }
 
     private void dropped(Beat beat, Pongs reply, long heardNanos) {
@@ -254,28 +234,6 @@ final class MemberHeartbeats {
             feedReplies(owner, sinceNanos, nowNanos);
             owner.membersChanged(nowNanos);
         }
-    }
-
-    /**
-     * In an exceeded partition, contact with a majority replaces the replies of the members that know the mode. Call before {@link #feed}.
-     *
-     * @param sinceNanos pings sent from then on have that mode
-     */
-    void feedMajority(OwnerState owner, long sinceNanos, long nowNanos) {
-        // The tokens of an earlier absence can be spent until then.
-        long expired = presentNanos + LimitTimes.longer(times.confirmed());
-        beats.forEach((member, beat) -> {
-            if (!beat.dropped || beat.droppedSent - sinceNanos < 0 || beat.resting) {
-                return;
-            }
-            boolean repliedSince = beat.droppedSent - presentNanos >= 0;
-            if (repliedSince || nowNanos - expired >= 0) {
-                long last = beat.droppedSent + LimitTimes.shorter(times.exceededEnd()) - times.exceededWake();
-                long sure = majorityNanos - last < 0 ? majorityNanos : last;
-                // Until its reply arrived, the member may have followed the usual rules.
-                owner.excused(member, sure, repliedSince ? beat.runStart : LimitTimes.later(expired, beat.runStart));
-            }
-        });
     }
 
     private void feedReplies(OwnerState owner, long sinceNanos, long nowNanos) {

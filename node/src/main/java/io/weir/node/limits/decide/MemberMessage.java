@@ -42,8 +42,8 @@ public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberM
         /** Also a few requests of each key, see {@link OwnerCredit}. */
         CREDIT,
         /**
-         * A bucket is empty, so a reserved share would be missed. Members use their shares only while the owner is known to be
-         * {@linkplain AbsentOwners absent}, and the owner's node has none.
+         * Only owners of release 0.3.0 send this, after a bucket was found empty. They reserve no shares then, so this node uses
+         * none. Members of that release use theirs only if all other core nodes report the owner as absent, which this one never does.
          */
         EXCEEDED
     }
@@ -57,9 +57,6 @@ public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberM
     record Spent(long first, List<BucketKey> keys, boolean complete) {
         public static final Spent NOTHING = new Spent(0, List.of(), true);
     }
-
-    /** A core node that has sent no ping for so long. */
-    record Unheard(String member, long nanos) {}
 
     /**
      * The reply to {@link Pings}, whose first four fields it echoes. Unless {@code fenced}, the sender has dropped its shares.
@@ -78,7 +75,6 @@ public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberM
             long pongSent,
             List<Integer> refused,
             List<LeaseMessage.Pong> reports,
-            Spent spent,
-            List<Unheard> unheard)
+            Spent spent)
             implements MemberMessage {}
 }

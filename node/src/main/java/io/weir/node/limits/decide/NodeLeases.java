@@ -2,7 +2,6 @@ package io.weir.node.limits.decide;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.weir.node.limits.decide.AbsentOwners.Absence;
 import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Held;
@@ -11,6 +10,7 @@ import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.LimitCell.Lease;
 import io.weir.node.limits.decide.LimitCell.LeaseDemand;
+import io.weir.node.limits.decide.MemberMessage.Mode;
 import io.weir.node.limits.decide.OwnerTracker.MembershipState;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch;
 import java.util.ArrayDeque;
@@ -457,12 +457,12 @@ public final class NodeLeases {
                 && nowNanos - cell.denyUntilNanos >= 0
                 && (lease == null || !lease.isLive(nowNanos))
                 && !membership.isIsolated(nowNanos)
-                && !OwnerWatch.mayHaveShare(cell.owner.heard, times, nowNanos);
+                && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
     }
 
     /** Drops the share before it creates the pong. Empty if the owner is outdated. See {@link OwnerTracker#onPing}. */
-    Optional<Pong> ping(Ping ping, boolean rest, @Nullable String exceededAt, long nowNanos) {
-        if (!owners.onPing(ping, rest, exceededAt, nowNanos)) {
+    Optional<Pong> ping(Ping ping, boolean rest, Mode mode, long nowNanos) {
+        if (!owners.onPing(ping, rest, mode, nowNanos)) {
             return Optional.empty();
         }
         boolean report = ping.report() && !ping.fenced();
@@ -512,16 +512,6 @@ public final class NodeLeases {
         if (!membership.confirmed || sentNanos - membership.confirmedNanos > 0) {
             membership.confirmedNanos = sentNanos;
             membership.confirmed = true;
-        }
-    }
-
-    /** Adds to the known absences, and forgets those that no longer matter. */
-    void absent(Map<String, Absence> found, long nowNanos) {
-        if (!found.isEmpty()) {
-            Map<String, Absence> all = new HashMap<>(membership.absences);
-            all.values().removeIf(old -> nowNanos - old.untilNanos() > 2 * times.exceededEnd());
-            all.putAll(found);
-            membership.absences = all;
         }
     }
 

@@ -29,9 +29,6 @@ final class OwnerMembers {
 
     private long changedNanos;
 
-    /** Whether members may treat the partition as exceeded: their shares then begin sooner, and are larger. */
-    private boolean exceeded;
-
     private Set<String> lastView = Set.of();
     private Set<String> lastWithoutOwner = Set.of();
 
@@ -94,14 +91,6 @@ final class OwnerMembers {
         watches.values().stream().filter(watch -> !watch.isGone()).forEach(watch -> watch.membersChanged(known));
     }
 
-    void setExceeded(boolean value) {
-        exceeded = value;
-    }
-
-    boolean isExceeded() {
-        return exceeded;
-    }
-
     Set<String> voters() {
         return voters;
     }
@@ -139,14 +128,6 @@ final class OwnerMembers {
             if (sentNanos - changedNanos >= 0 && !watch.isGone()) {
                 watch.setKnownMembers(known);
             }
-            silent.remove(member);
-        }
-    }
-
-    /** The member has no share, but may not have seen the current members. */
-    void excused(String member, long sureNanos) {
-        MemberWatch watch = watches.get(member);
-        if (watch != null && watch.hasReplied() && watch.replied(sureNanos, false, 0)) {
             silent.remove(member);
         }
     }
@@ -234,10 +215,7 @@ final class OwnerMembers {
         for (MemberWatch watch : watches.values()) {
             if (watch.isSilent(nowNanos)) {
                 silent.add(watch.name());
-                // A member that has not replied may still follow an earlier owner, for which the partition was
-                // exceeded.
-                Set<String> view =
-                        exceeded || !watch.hasReplied() ? withoutOwner(watch.knownMembers()) : watch.knownMembers();
+                Set<String> view = watch.hasReplied() ? watch.knownMembers() : withoutOwner(watch.knownMembers());
                 found.add(new SilenceTimeline.Silent(watch.name(), view, watch.gainsFrom(nowNanos)));
             } else {
                 silent.remove(watch.name());
@@ -256,7 +234,10 @@ final class OwnerMembers {
                 .toList();
     }
 
-    /** The view by which the shares of an exceeded partition are sized. Any member can stand for the owner that has none. */
+    /**
+     * The view of a member that may still follow an earlier owner. Between nodes of release 0.3.0, the shares of an {@linkplain
+     * MemberMessage.Mode#EXCEEDED exceeded} partition are sized without the owner's node, for which any member can stand.
+     */
     @SuppressWarnings("ReferenceEquality") // most members have the same view
     private Set<String> withoutOwner(Set<String> view) {
         if (view != lastView) {
@@ -434,7 +415,7 @@ final class OwnerMembers {
 
         /** When it may start using its share, unless it replies first. */
         long silentFrom() {
-            return known ? sureNanos + (exceeded ? times.exceededSilent() : times.silent()) : begunNanos;
+            return known ? sureNanos + times.silent() : begunNanos;
         }
 
         /** Whether its share may be active now. */
@@ -457,7 +438,7 @@ final class OwnerMembers {
 
         /** The earliest time its share can be active. Valid only if the member's state is known. */
         long wakesAfter() {
-            return sureNanos + LimitTimes.shorter(exceeded ? times.exceededWake() : times.wake());
+            return sureNanos + LimitTimes.shorter(times.wake());
         }
 
         boolean isContacted() {

@@ -1,6 +1,5 @@
 package io.weir.node.limits.decide;
 
-import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Held;
@@ -60,8 +59,6 @@ public final class OwnerState {
     /** See {@link HandoverState#debtors}; until this owner serves. */
     private int debtors;
 
-    /** When a bucket with fallback shares was last found empty. */
-    private long emptyNanos;
     /** Set until the slow buckets of a crashed predecessor are restored or given up. */
     private @Nullable CopyReader restoring;
 
@@ -105,7 +102,6 @@ public final class OwnerState {
         this.restoring = recovering && !resumed ? new CopyReader(partition, incarnation, nowNanos) : null;
         this.begunNanos = nowNanos;
         this.grantsSince = nowNanos;
-        this.emptyNanos = nowNanos - FULL_NANOS;
         this.recovering = recovering;
         this.resumed = resumed;
         this.isFirst = !recovering;
@@ -257,18 +253,6 @@ public final class OwnerState {
         }
     }
 
-    /** Like {@link #dropped(String, long, long)}, for a member that has not replied but is known to have no share. */
-    void excused(String member, long sureNanos, long sinceNanos) {
-        boolean wasSilent = !recovering && members.endsSilence(member, sureNanos, sinceNanos);
-        if (wasSilent) {
-            change(sinceNanos);
-        }
-        members.excused(member, sureNanos);
-        if (wasSilent) {
-            silenceChanged(sinceNanos, members.silent(sinceNanos));
-        }
-    }
-
     private void adopt(Pong pong, long nowNanos) {
         if (!recovering || resumed || members.hasReplied(pong.node())) {
             return;
@@ -329,9 +313,6 @@ public final class OwnerState {
         }
         LimitSpec limit = ask.key().limit();
         OwnerBucket.Decision decision = bucket.take(ask.node(), ask.wanted(), credit.reserve(limit), nowNanos);
-        if (decision.pauseNanos() > 0 && gainsByExceededMode(limit)) {
-            emptyNanos = nowNanos;
-        }
         credit.asked(limit, members.current().size());
         if (decision.tokens() < ask.wanted() && credit.reserve(limit) > 0) {
             credit.close();
@@ -372,11 +353,6 @@ public final class OwnerState {
         boolean held =
                 limit.isSlow() && copies.hold(new Reply(ask.node(), grant), nowNanos + Math.min(life, times.askAnew()));
         return held ? Optional.empty() : Optional.of(grant);
-    }
-
-    /** In that mode a share is refilled once for each ping, which starves a bucket that fills faster. */
-    private boolean gainsByExceededMode(LimitSpec limit) {
-        return limit.whenOwnerLost() == WhenOwnerLost.SHARE && !limit.isSlow() && limit.fillNanos() > times.ping();
     }
 
     /**
@@ -538,7 +514,6 @@ public final class OwnerState {
                 && credit.isWanted()
                 && !recovering
                 && !frozen
-                && !members.isExceeded()
                 && buckets.size() < MAX_BUCKETS / 4
                 && buckets.values().stream().noneMatch(bucket -> OwnerCredit.isLow(bucket, count))) {
             credit.open(count);
@@ -553,19 +528,6 @@ public final class OwnerState {
 
     OwnerCredit credit() {
         return credit;
-    }
-
-    /** How long ago a bucket with fallback shares was found empty. */
-    long sinceEmpty(long nowNanos) {
-        return nowNanos - emptyNanos;
-    }
-
-    /** Sets whether members may treat the partition as {@linkplain MemberMessage.Mode#EXCEEDED exceeded}. */
-    void setExceeded(boolean exceeded, long nowNanos) {
-        if (exceeded != members.isExceeded()) {
-            members.setExceeded(exceeded);
-            membersChanged(nowNanos);
-        }
     }
 
     public void returned(Return back, long nowNanos) {

@@ -1,14 +1,11 @@
 package io.weir.node.limits.decide;
 
-import static io.weir.node.limits.decide.LimitTimes.later;
-
-import io.weir.node.limits.decide.AbsentOwners.Absence;
 import io.weir.node.limits.decide.LeaseMessage.Held;
 import io.weir.node.limits.decide.LeaseMessage.Ping;
 import io.weir.node.limits.decide.LeaseMessage.Pong;
+import io.weir.node.limits.decide.MemberMessage.Mode;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -41,16 +38,15 @@ final class OwnerTracker {
      * Records a ping and drops the share. Returns false if the owner is outdated and gets no reply.
      *
      * @param rest no further pings will come, and the share stays inactive
-     * @param exceededAt the owner's node if the partition is exceeded
      */
-    boolean onPing(Ping ping, boolean rest, @Nullable String exceededAt, long nowNanos) {
+    boolean onPing(Ping ping, boolean rest, Mode mode, long nowNanos) {
         OwnerWatch owner = watches[ping.partition()];
         if (ping.incarnation() < owner.incarnation) {
             return false;
         }
         if (!ping.fenced()) {
             owner.incarnation = ping.incarnation();
-            owner.onPing(rest ? null : heard(ping, exceededAt, nowNanos), membership, nowNanos);
+            owner.onPing(rest ? null : heard(ping, mode, nowNanos), membership, nowNanos);
         }
         return true;
     }
@@ -62,10 +58,9 @@ final class OwnerTracker {
         }
     }
 
-    private LastPing heard(Ping ping, @Nullable String exceededAt, long nowNanos) {
+    private LastPing heard(Ping ping, Mode mode, long nowNanos) {
         long base = ping.echo() == Long.MIN_VALUE ? nowNanos - times.shareEnd() : ping.echo() - ping.lagNanos();
-        long echo = ping.echo() == Long.MIN_VALUE ? nowNanos - times.exceededEnd() : ping.echo();
-        return new LastPing(nowNanos, base, echo, union(ping.members()), exceededAt);
+        return new LastPing(nowNanos, base, union(ping.members()), mode != Mode.EXCEEDED);
     }
 
     /** Reuses one set for all partitions that report the same members. */
@@ -145,9 +140,6 @@ final class OwnerTracker {
         /** The last ping; null while this node has no share: before the first ping, and while it rests. */
         volatile @Nullable LastPing heard;
 
-        /** This node has no share before then, because others size theirs without it. */
-        volatile @Nullable Long withheldUntil;
-
         /** Requests since the owner went missing. Loops count without synchronization, since only the order of partitions matters. */
         int missedBy;
 
@@ -165,26 +157,23 @@ final class OwnerTracker {
         /**
          * @param lastNanos when the last ping was received
          * @param baseNanos the start of T3: the node's last majority contact through the owner
-         * @param echoNanos the ping was sent after this time
          * @param members all that may have a share, in the owner's or this node's view
-         * @param exceededAt the owner's node if the partition is exceeded
+         * @param reserved whether the owner reserves this node's share, see {@link Mode#EXCEEDED}
          */
-        record LastPing(
-                long lastNanos, long baseNanos, long echoNanos, Set<String> members, @Nullable String exceededAt) {
+        record LastPing(long lastNanos, long baseNanos, Set<String> members, boolean reserved) {
             LastPing seeing(Set<String> more) {
                 Set<String> all = new TreeSet<>(members);
                 all.addAll(more);
-                return new LastPing(lastNanos, baseNanos, echoNanos, all, exceededAt);
+                return new LastPing(lastNanos, baseNanos, all, reserved);
             }
         }
 
         /**
-         * A share gains tokens in a period.
+         * A share is empty at {@code fromNanos}, and gains tokens from then on.
          *
-         * @param withoutOwner whether it is sized without the owner's node
          * @param counted whether it is within the limit
          */
-        record Share(long fromNanos, long untilNanos, Set<String> members, boolean withoutOwner, boolean counted) {}
+        record Share(long fromNanos, Set<String> members, boolean counted) {}
 
         /** The share that this node may use now, if any. */
         @Nullable
@@ -192,49 +181,28 @@ final class OwnerTracker {
             if (last == null) {
                 return isolated(node.members, node, nowNanos);
             }
-            LimitTimes times = node.times;
-            Long withheld = withheldUntil;
-            Absence absence = absence(last, node);
-            if (absence != null
-                    && nowNanos - absence.untilNanos() < times.confirmed()
-                    && nowNanos - last.echoNanos() < times.exceededEnd()
-                    && (withheld == null || absence.fromNanos() - withheld >= 0)) {
-                long from = later(absence.fromNanos(), last.lastNanos() + times.exceededWake());
-                return new Share(from, absence.untilNanos(), last.members(), true, true);
+            if (!isLost(last, node.times, nowNanos)) {
+                return null;
             }
-            long from = last.lastNanos() + (last.exceededAt() == null ? times.wake() : times.exceededEnd());
-            from = withheld == null ? from : later(from, withheld);
-            if (nowNanos - from >= 0) {
-                return new Share(from, nowNanos, last.members(), false, node.isShareCounted(last, nowNanos));
-            }
-            return isLost(last, times, nowNanos) ? isolated(last.members(), node, nowNanos) : null;
+            return last.reserved()
+                    ? new Share(
+                            last.lastNanos() + node.times.wake(), last.members(), node.isShareCounted(last, nowNanos))
+                    : isolated(last.members(), node, nowNanos);
         }
 
         private static @Nullable Share isolated(Set<String> members, MembershipState node, long nowNanos) {
-            return node.isIsolated(nowNanos) ? new Share(node.isolatedSince(), nowNanos, members, false, false) : null;
-        }
-
-        /** The absence of an exceeded partition's owner since its last ping. */
-        private static @Nullable Absence absence(LastPing last, MembershipState node) {
-            Absence absence = last.exceededAt() == null ? null : node.absences.get(last.exceededAt());
-            boolean since = absence != null && absence.untilNanos() - last.lastNanos() > node.times.exceededWake();
-            return since ? absence : null;
+            return node.isIsolated(nowNanos) ? new Share(node.isolatedSince(), members, false) : null;
         }
 
         /** Control side. Records a ping and drops any active share. */
         void onPing(@Nullable LastPing next, MembershipState node, long nowNanos) {
             LastPing before = heard;
-            if (before != null) {
-                LimitTimes times = node.times;
-                long wake = before.exceededAt() == null
-                        ? times.wake()
-                        : absence(before, node) == null ? times.exceededEnd() : times.exceededWake();
-                if (nowNanos - before.lastNanos() >= wake) {
-                    long earlier = wasAwakeLately(times, nowNanos) ? awakeNanos : 0;
-                    awakeNanos = earlier + nowNanos - before.lastNanos() - wake + 1;
-                    dropped = true;
-                    droppedNanos = nowNanos;
-                }
+            LimitTimes times = node.times;
+            if (before != null && isLost(before, times, nowNanos)) {
+                long earlier = wasAwakeLately(times, nowNanos) ? awakeNanos : 0;
+                awakeNanos = earlier + nowNanos - before.lastNanos() - times.wake() + 1;
+                dropped = true;
+                droppedNanos = nowNanos;
             }
             missedBy = 0;
             heard = next;
@@ -252,14 +220,7 @@ final class OwnerTracker {
             return awakeNanos;
         }
 
-        /** Whether a share may be active. */
-        static boolean mayHaveShare(@Nullable LastPing heard, LimitTimes times, long nowNanos) {
-            return heard != null
-                    && nowNanos - heard.lastNanos()
-                            >= (heard.exceededAt() == null ? times.wake() : times.exceededWake());
-        }
-
-        /** No ping for T2. */
+        /** No ping for T2, so a share may be active. */
         static boolean isLost(@Nullable LastPing heard, LimitTimes times, long nowNanos) {
             return heard != null && nowNanos - heard.lastNanos() >= times.wake();
         }
@@ -283,9 +244,6 @@ final class OwnerTracker {
         volatile boolean inDoubt;
 
         volatile long doubtNanos;
-
-        /** The last known absence of each owners' node. */
-        volatile Map<String, Absence> absences = Map.of();
 
         /** The node is leaving and never activates a share again. */
         volatile boolean retired;

@@ -42,7 +42,7 @@ final class Fixture {
     static void ping(OwnerState owner, long now, NodeLeases... nodes) {
         for (NodeLeases node : nodes) {
             Ping ping = owner.ping(node.membership().self, now);
-            Optional<Pong> pong = node.ping(ping, false, null, now);
+            Optional<Pong> pong = node.ping(ping, false, MemberMessage.Mode.USUAL, now);
             pong.ifPresent(reply -> owner.onPong(reply, now));
         }
         owner.advance(now);

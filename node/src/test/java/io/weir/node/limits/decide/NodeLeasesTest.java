@@ -7,13 +7,12 @@ import static io.weir.node.limits.decide.Fixture.ping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
-import io.weir.node.limits.decide.AbsentOwners.Absence;
 import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Return;
+import io.weir.node.limits.decide.MemberMessage.Mode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeLeasesTest {
@@ -39,7 +38,7 @@ class NodeLeasesTest {
         a.await(Fixture.cell(a, KEY, 0), 1);
         List<Integer> sent = new ArrayList<>();
         for (int at = 0; at <= 2_500; at += 50) {
-            a.ping(owner.ping("a", ms(at + 1)), true, null, ms(at + 1));
+            a.ping(owner.ping("a", ms(at + 1)), true, Mode.USUAL, ms(at + 1));
             a.tick(ms(at + 1));
             if (!a.process(ms(at + 1)).isEmpty()) {
                 sent.add(at);
@@ -58,22 +57,19 @@ class NodeLeasesTest {
         assertThat(cell.admit(ms(502))).as("500 ms after the ask").isEqualTo(LimitCell.WAIT);
     }
 
-    /** The bucket fills in 100 ms. Another key has made its partition exceeded. */
+    /** An owner of release 0.3.0 reserves no share in that mode. */
     @Test
-    void aQuickShareLetsRequestsWaitUntilTheOwnersAbsenceIsConfirmedAgain() {
+    void aNodeUsesNoShareOfAnExceededPartitionUnlessItIsIsolated() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
-        a.ping(owner.ping("a", ms(1)), false, "b", ms(1));
-        a.absent(Map.of("b", new Absence(ms(600), ms(2_000))), ms(2_000));
-        assertThat(cell.admit(ms(2_000))).isNotNegative();
-        assertThat(cell.admit(ms(2_110))).isEqualTo(LimitCell.WAIT);
-
-        a.absent(Map.of("b", new Absence(ms(600), ms(2_120))), ms(2_120));
-        long admitted = 0;
-        while (cell.admit(ms(2_120)) >= 0) {
-            admitted++;
+        a.members(Fixture.ABC);
+        a.ping(owner.ping("a", ms(1)), false, Mode.EXCEEDED, ms(1));
+        a.watch(false, ms(400));
+        for (long at = 500; at <= 15_000; at += 500) {
+            a.confirmed(ms(at));
+            assertThat(cell.admit(ms(at))).as("at %d ms", at).isEqualTo(LimitCell.WAIT);
         }
-        assertThat(admitted).as("half of the burst").isBetween(14L, 15L);
-        assertThat(cell.admit(ms(2_120))).as("denied").isLessThan(LimitCell.WAIT);
+        assertThat(admit(cell, 50, ms(20_000))).as("5 s without a majority").isEqualTo(10);
+        assertThat(a.counts().isolated()).isEqualTo(10);
     }
 
     private long pinged;
@@ -242,7 +238,7 @@ class NodeLeasesTest {
         ping(next, ms(2), a, b, c);
         assertThat(a.granted(late, ms(3))).isNull();
         assertThat(cell.admit(ms(3))).isEqualTo(LimitCell.WAIT);
-        assertThat(a.ping(owner.ping("a", ms(3)), false, null, ms(3)))
+        assertThat(a.ping(owner.ping("a", ms(3)), false, Mode.USUAL, ms(3)))
                 .as("an outdated owner gets no answer")
                 .isEmpty();
     }

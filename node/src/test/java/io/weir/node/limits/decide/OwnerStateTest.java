@@ -184,7 +184,8 @@ class OwnerStateTest {
         OwnerState after = OwnerState.resume(carry, 2, "b", ABC, TIMES, ms(700_000), ms(700_000));
         for (NodeLeases node : List.of(a, b, c)) {
             LeaseMessage.Ping ping = after.ping(node.membership().self, ms(700_001));
-            after.onPong(node.ping(ping, false, null, ms(12)).orElseThrow(), ms(700_001));
+            after.onPong(
+                    node.ping(ping, false, MemberMessage.Mode.USUAL, ms(12)).orElseThrow(), ms(700_001));
         }
         OwnerState.View view = after.view(KEY, ms(700_001));
         assertThat(view.tokens()).isBetween(20.0, 20.2);
@@ -214,7 +215,7 @@ class OwnerStateTest {
         ping(before, ms(300), a, c);
         HandoverState carry = before.carry(ms(310)).orElseThrow();
         OwnerState after = OwnerState.resume(carry, 2, "c", ABC, TIMES, ms(850), ms(850));
-        b.ping(late, false, null, ms(900));
+        b.ping(late, false, MemberMessage.Mode.USUAL, ms(900));
         ping(after, ms(901), a, b, c);
         assertThat(after.isRecovering()).isFalse();
         assertThat(after.view(KEY, ms(901)).tokens())
@@ -304,17 +305,7 @@ class OwnerStateTest {
 
     private static MemberMessage.Pongs pongs(long millis, boolean retired) {
         return new MemberMessage.Pongs(
-                false,
-                false,
-                ms(millis),
-                1,
-                true,
-                retired,
-                millis,
-                List.of(),
-                List.of(),
-                MemberMessage.Spent.NOTHING,
-                List.of());
+                false, false, ms(millis), 1, true, retired, millis, List.of(), List.of(), MemberMessage.Spent.NOTHING);
     }
 
     private static org.assertj.core.data.Offset<Double> offset() {

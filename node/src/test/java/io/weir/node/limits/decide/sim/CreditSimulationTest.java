@@ -35,7 +35,7 @@ final class CreditSimulationTest {
                     return message;
                 }
                 long end = pongs.spent().first() + pongs.spent().keys().size();
-                return Slips.reporting(pongs, new Spent(end, List.of(), true), pongs.unheard());
+                return Slips.reporting(pongs, new Spent(end, List.of(), true));
             }
         },
         A_SUCCESSOR_FORGETS_THE_CREDIT {
@@ -61,13 +61,6 @@ final class CreditSimulationTest {
         if (!Seeds.isReplay()) {
             assertThat(tally.onCredit.sum()).isGreaterThan(10L * 100);
         }
-    }
-
-    /** A node is paused before it learns that the limit is exceeded. It wakes, uses its share, and replies to old pings. */
-    @Test
-    void aLateReplyDoesNotReleaseAShareForThePast() {
-        Seeds.fixed(20_338, 1)
-                .forEach(seed -> drawn(seed, Slip.NONE, new Tally()).run());
     }
 
     @ParameterizedTest

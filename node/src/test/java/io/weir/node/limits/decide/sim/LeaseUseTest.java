@@ -67,11 +67,11 @@ class LeaseUseTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CRASH", "OWNER_CRASH", "PAUSE", "OWNER_PAUSE", "OWNER_CUT_OFF"})
-    void anExceededLimitLosesLessThanASecondWhenANodeFails(Fault fault) {
+    void aSaturatedLimitKeepsTwoThirdsWhenOneOfThreeNodesFails(Fault fault) {
         Seeds.fixed(Scale.of(8, 200)).forEach(seed -> {
             Planned failure = new Planned(fault, 4 * SECOND + seed % 10 * 10 * MS, 20 * SECOND);
             List<Long> admissions = admissions(setting(seed, 50, 50, 3, 18, List.of(failure)));
-            assertThat(between(admissions, 2 * SECOND, 18 * SECOND)).isGreaterThanOrEqualTo(16 * 50 * 95 / 100);
+            assertThat(between(admissions, 2 * SECOND, 18 * SECOND)).isGreaterThanOrEqualTo(16 * 50 * 2 / 3);
         });
     }
 

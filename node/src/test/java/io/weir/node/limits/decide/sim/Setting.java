@@ -54,7 +54,7 @@ record Setting(
                 seed, 3 + random.nextInt(3), keys(limit, keys), duration, wire(random), Traffic.Demand.DRAWN, faults);
     }
 
-    /** Several faults in a row, some of which outlast the rules of an exceeded partition. */
+    /** Several faults in a row, which overlap and can last long. */
     static Setting drawLong(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Fault> kinds = List.of(

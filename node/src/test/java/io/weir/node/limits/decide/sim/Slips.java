@@ -8,12 +8,10 @@ import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.MemberMessage.Pings;
 import io.weir.node.limits.decide.MemberMessage.Pongs;
 import io.weir.node.limits.decide.MemberMessage.Spent;
-import io.weir.node.limits.decide.MemberMessage.Unheard;
 import io.weir.node.limits.decide.OwnerState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /** The mistakes that the design names. A simulator that does not see them sees nothing. */
 enum Slips implements Slip {
@@ -57,17 +55,6 @@ enum Slips implements Slip {
                         pings.confirmed());
             }
             return message instanceof Pongs pongs ? altered(pongs, true, 0, pongs.refused()) : message;
-        }
-    },
-
-    /** A member that misses an owner takes the other core nodes' word for granted. */
-    AN_OWNER_IS_TAKEN_FOR_ABSENT {
-        @Override
-        public MemberMessage arriving(MemberMessage message, long now) {
-            List<Unheard> all = IntStream.range(0, 5)
-                    .mapToObj(i -> new Unheard("node" + i, 10 * Setting.SECOND))
-                    .toList();
-            return message instanceof Pongs pongs ? reporting(pongs, pongs.spent(), all) : message;
         }
     },
     /** The lease lives as long as it should, but from when the answer comes. */
@@ -152,11 +139,10 @@ enum Slips implements Slip {
                 pongs.pongSent(),
                 refused,
                 pongs.reports(),
-                pongs.spent(),
-                pongs.unheard());
+                pongs.spent());
     }
 
-    static Pongs reporting(Pongs pongs, Spent spent, List<Unheard> unheard) {
+    static Pongs reporting(Pongs pongs, Spent spent) {
         return new Pongs(
                 pongs.fenced(),
                 pongs.rest(),
@@ -167,7 +153,6 @@ enum Slips implements Slip {
                 pongs.pongSent(),
                 pongs.refused(),
                 pongs.reports(),
-                spent,
-                unheard);
+                spent);
     }
 }
