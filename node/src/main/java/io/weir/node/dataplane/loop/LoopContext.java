@@ -109,6 +109,11 @@ public final class LoopContext {
         schedule(now, timer.nextAdvance(MAX_SLEEP.toNanos()));
     }
 
+    /** Reading the CPU time is a system call, and does not change the result unless the timer is late. */
+    private long lag(long now) {
+        return now - dueAt <= 0 ? now - dueAt : lag(now, cpuNanos());
+    }
+
     private long lag(long now, long cpu) {
         return LoadShedder.ownLag(now - dueAt, cpu - cpuAtTick);
     }
@@ -144,13 +149,13 @@ public final class LoopContext {
     /** Whether the loop has time for another request. Call only while the shedder is alert. */
     public boolean admitsRequest(Importance importance) {
         long now = System.nanoTime();
-        return shedder.admitsRequest(now, lag(now, cpuNanos()), importance);
+        return shedder.admitsRequest(now, lag(now), importance);
     }
 
     /** Whether the loop has time for another TLS handshake. */
     public boolean admitsHandshake() {
         long now = System.nanoTime();
-        return !shedder.isAlert() || shedder.admitsHandshake(now, lag(now, cpuNanos()));
+        return !shedder.isAlert() || shedder.admitsHandshake(now, lag(now));
     }
 
     public int index() {
