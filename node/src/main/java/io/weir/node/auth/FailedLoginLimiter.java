@@ -12,7 +12,6 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -238,18 +237,13 @@ final class FailedLoginLimiter {
 
         /** The fingerprint of {@code buffer[guess.start, guess.end)} sent from {@code address}. */
         FailureKey of(byte[] address, FailedLogin guess, byte[] buffer) {
-            try {
-                Mac mac = Mac.getInstance("HmacSHA256");
-                mac.init(macKey);
-                byte[] network = network(address);
-                mac.update((byte) network.length);
-                mac.update(network);
-                mac.update((byte) (guess.name().isEmpty() ? 0 : 1));
-                mac.update(buffer, guess.start(), guess.end() - guess.start());
-                return FailureKey.of(mac.doFinal());
-            } catch (GeneralSecurityException impossible) {
-                throw new IllegalStateException("this Java runtime lacks HmacSHA256", impossible);
-            }
+            Mac mac = Sha256.hmac(macKey);
+            byte[] network = network(address);
+            mac.update((byte) network.length);
+            mac.update(network);
+            mac.update((byte) (guess.name().isEmpty() ? 0 : 1));
+            mac.update(buffer, guess.start(), guess.end() - guess.start());
+            return FailureKey.of(mac.doFinal());
         }
     }
 

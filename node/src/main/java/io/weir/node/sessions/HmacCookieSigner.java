@@ -1,6 +1,7 @@
 package io.weir.node.sessions;
 
 import io.weir.node.state.CookieSigner;
+import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -137,15 +138,10 @@ final class HmacCookieSigner implements CookieSigner {
     }
 
     private static byte[] mac(Key key, String upstream, String named) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key.secret());
-            mac.update(upstream.getBytes(StandardCharsets.UTF_8));
-            mac.update((byte) '\n');
-            return mac.doFinal(named.getBytes(StandardCharsets.ISO_8859_1));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime lacks " + ALGORITHM, e);
-        }
+        Mac mac = Sha256.hmac(key.secret());
+        mac.update(upstream.getBytes(StandardCharsets.UTF_8));
+        mac.update((byte) '\n');
+        return mac.doFinal(named.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private record Key(String id, SecretKeySpec secret) {}

@@ -71,9 +71,14 @@ public final class Sha256 {
 
     /** A new HMAC with this key. */
     public static Mac hmac(byte[] key) {
+        return hmac(new SecretKeySpec(key, "HmacSHA256"));
+    }
+
+    /** The same for a key that is used often. */
+    public static Mac hmac(SecretKeySpec key) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+            mac.init(key);
             return mac;
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException("this Java runtime lacks HmacSHA256", impossible);

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicTokenHandler;
+import io.weir.protocol.hash.Sha256;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -33,12 +33,7 @@ final class RetryTokens implements QuicTokenHandler {
     RetryTokens(SecretKeySpec key, LongSupplier clock, BooleanSupplier required) {
         this.clock = clock;
         this.required = required;
-        try {
-            mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no " + ALGORITHM, e);
-        }
+        this.mac = Sha256.hmac(key);
     }
 
     static SecretKeySpec newKey() {
