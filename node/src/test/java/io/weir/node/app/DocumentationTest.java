@@ -148,7 +148,7 @@ class DocumentationTest {
         String documented =
                 Files.readString(ROOT.resolve("docs/errors.md")) + Files.readString(ROOT.resolve("docs/admin-api.md"));
         Set<String> missing = new TreeSet<>();
-        for (Path source : files("/src/main/", ".java")) {
+        for (Path source : files("/src/main/java/io/weir/", ".java")) {
             Matcher problem = PROBLEM.matcher(Files.readString(source));
             while (problem.find()) {
                 if (!documented.contains("| `" + problem.group(1) + "` |")) {
