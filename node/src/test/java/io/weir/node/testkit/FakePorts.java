@@ -28,7 +28,9 @@ import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -113,7 +115,7 @@ public final class FakePorts {
                 new ConfigFiles(Path.of("")),
                 Runnable::run,
                 NodeServices.NONE
-                        .with(PolicyStates.class, policy -> new LocalState(InstantSource.system()))
+                        .with(PolicyStates.class, localStates())
                         .with(Limiters.class, limiters)
                         .with(SessionService.class, NO_SESSIONS)
                         .with(Revocations.class, Revocations.NONE)
@@ -178,5 +180,10 @@ public final class FakePorts {
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
             // Nobody ever answers.
         }
+    }
+
+    private static PolicyStates localStates() {
+        Map<String, LocalState> states = new ConcurrentHashMap<>();
+        return policy -> states.computeIfAbsent(policy.name(), name -> new LocalState(InstantSource.system()));
     }
 }

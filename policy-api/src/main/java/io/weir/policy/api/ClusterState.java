@@ -9,7 +9,8 @@ import java.util.concurrent.CompletionStage;
  * FilterContext#await}.
  *
  * <p>Except for {@link #limit}, each call asks a majority of the voters, and what it has confirmed survives crashes. Without a majority
- * the result fails, and a change may have taken effect all the same. Times are those of the calling node's clock.
+ * the result fails, and a change may have taken effect all the same. Times are those of the calling node's clock. Negative
+ * amounts and values that are too large throw {@link IllegalArgumentException} at once.
  */
 public interface ClusterState {
     /** In UTF-8. */
@@ -26,7 +27,7 @@ public interface ClusterState {
      */
     CompletionStage<Optional<Reservation>> reserve(String key, long amount, long ceiling, Instant periodEnd);
 
-    /** Gives the key an empty value, unless it has a value. Of concurrent calls on all nodes, at most one gets true. */
+    /** Gives the key an empty value until that time, unless it has a value. Of concurrent calls on all nodes, at most one gets true; the others change nothing. */
     CompletionStage<Boolean> claim(String key, Instant until);
 
     /** Replaces the value of the key, or its claim. */
