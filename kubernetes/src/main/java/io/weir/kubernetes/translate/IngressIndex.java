@@ -33,10 +33,15 @@ record IngressIndex(
         Map<ObjectKey, JsonNode> statuses) {
     private static final String CONTROLLER = "weir.io/ingress-controller";
 
-    /** What one Ingress adds. */
+    /**
+     * What one Ingress adds.
+     *
+     * @param standIns give a closed host a site if it has no other path. Otherwise a wildcard would get its requests
+     */
     private record Entry(
             ObjectKey ingress,
             List<IngressPath> paths,
+            List<IngressPath> standIns,
             List<String> closedHosts,
             List<String> aliases,
             List<Event> events,
@@ -70,6 +75,8 @@ record IngressIndex(
                 index.events.addAll(entry.events);
                 entry.status.ifPresent(status -> index.statuses.put(entry.ingress, status));
             }
+            entries.forEach(
+                    entry -> entry.standIns.forEach(path -> index.byHost.putIfAbsent(path.host(), List.of(path))));
             entries.forEach(entry -> entry.aliases.forEach(alias -> index.addAlias(entry, alias)));
             return index;
         });
@@ -112,8 +119,7 @@ record IngressIndex(
         List<IngressPath> paths = IngressPath.all(ingress).stream()
                 .filter(path -> isWithin(scope, path.host(), start(path), annotations))
                 .toList();
-        boolean restricts = annotations.restrictsAccess()
-                || !WeirPolicy.attachedTo(inputs, ingress.key(), "").isEmpty();
+        boolean restricts = IngressRoutes.isRestricted(inputs, ingress.key(), annotations);
         boolean hasTls = !ingress.spec().path("tls").isEmpty();
         List<String> closedHosts = IngressPath.all(ingress).stream()
                 .filter(path -> isRule(path) && !paths.contains(path))
@@ -130,9 +136,14 @@ record IngressIndex(
                 .ofIngresses().published().stream()
                         .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
                         .toList();
+        List<IngressPath> standIns = IngressPath.all(ingress).stream()
+                .filter(path -> closedHosts.contains(path.host()) && scope.hasHost(path.host()))
+                .flatMap(path -> scope.paths().stream().limit(1).map(path::under))
+                .toList();
         return new Entry(
                 ingress.key(),
                 paths,
+                standIns,
                 closedHosts,
                 aliases,
                 Stream.concat(annotations.unsupportedEvents().stream(), annotations.events().stream())

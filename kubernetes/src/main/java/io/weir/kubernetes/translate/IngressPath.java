@@ -73,6 +73,10 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
         return new IngressPath(ingress, index, alias, type, path, backend);
     }
 
+    IngressPath under(String prefix) {
+        return new IngressPath(ingress, index, host, Type.PREFIX, prefix, backend);
+    }
+
     /** Equal for a path and its canary. */
     List<Object> place() {
         return List.of(ingress.namespace(), type, path);

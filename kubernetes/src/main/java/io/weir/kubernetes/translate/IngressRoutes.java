@@ -102,8 +102,12 @@ record IngressRoutes(
     }
 
     private boolean isRestricted(Inputs inputs, Annotations annotations) {
+        return isRestricted(inputs, path.ingress(), annotations);
+    }
+
+    static boolean isRestricted(Inputs inputs, ObjectKey ingress, Annotations annotations) {
         return annotations.restrictsAccess()
-                || !WeirPolicy.attachedTo(inputs, path.ingress(), "").isEmpty();
+                || !WeirPolicy.attachedTo(inputs, ingress, "").isEmpty();
     }
 
     /** If a path of the owner is invalid and restricts access, all paths with its plain start are closed. */

@@ -150,9 +150,7 @@ final class Ingresses {
             served.listeners.add(listener);
             boolean restricted = paths.stream()
                     .filter(path -> path.ingress().namespace().equals(owner))
-                    .anyMatch(path -> of.apply(path).restrictsAccess()
-                            || !WeirPolicy.attachedTo(inputs, path.ingress(), "")
-                                    .isEmpty());
+                    .anyMatch(path -> IngressRoutes.isRestricted(inputs, path.ingress(), of.apply(path)));
             try {
                 if (restricted) {
                     throw Problem.unsupported("access cannot be restricted with ssl-passthrough");
