@@ -280,11 +280,12 @@ public final class Members {
         return is(self, MemberStatus.leaving()) || is(self, MemberStatus.exiting()) || is(self, MemberStatus.down());
     }
 
-    /** Whether this node does the work that one node does for all. Each side of a partition has a leader among its core nodes. */
+    /** Whether this node does the work that one node does for all. Each side of a partition has such a node, so the work must tolerate two. */
     public boolean leads() {
-        return isLeader(self);
+        return oldestActiveCore().filter(this::isSelf).isPresent();
     }
 
+    /** Pekko's leader, which changes the states of members. */
     boolean isLeader(Member member) {
         return member.address().equals(leader);
     }

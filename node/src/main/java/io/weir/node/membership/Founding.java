@@ -31,7 +31,7 @@ public final class Founding {
         return members.isUp()
                 && members.all().stream()
                         .allMatch(member -> member.hasRole(Members.LOG_ROLE) && !DurableDataAge.hasData(member))
-                && members.oldestActiveCore().filter(members::isSelf).isPresent()
+                && members.leads()
                 && members.cores().stream()
                         .allMatch(core -> members.isSelf(core)
                                 || status.heard().contains(core.uniqueAddress().longUid()));

@@ -213,7 +213,7 @@ final class RoleKeeper {
         return CoreLog.get(system).knowsCluster()
                 ? status().filter(log -> log.self().role() == Peer.Role.LEADER && log.votes())
                         .isPresent()
-                : members.oldestActiveCore().filter(members::isSelf).isPresent();
+                : members.leads();
     }
 
     private void promote(CorePlan.Appointment appointment) {

@@ -142,7 +142,7 @@ public final class Upgrade {
             finish(members);
         } else if (members.expected().stream().anyMatch(member -> !member.hasRole(Members.LOG_ROLE))) {
             useOldStores();
-        } else if (members.oldestActiveCore().filter(members::isSelf).isPresent()
+        } else if (members.leads()
                 && (stores != null || members.cores().stream().anyMatch(DurableDataAge::hasData))) {
             run(countSeeds().thenCompose(counted -> migrate()));
         }
