@@ -87,25 +87,14 @@ public final class Exchange {
     private final RequestParser parser;
     private final Forwarder forwarding;
     private final @Nullable RequestTrace reusedTrace;
+    private final Progress progress = new Progress();
     private final BodyReader body = new BodyReader();
     private final StoredResponseSender serving = new StoredResponseSender(this);
     private @Nullable ClientStream client;
     private Phase phase = Phase.DONE;
-    private int nextFilter;
+
     /** How many requests this one counts as in the heap. */
     private int weight;
-
-    private boolean expectsContinue;
-    private boolean keepAlive;
-    private boolean decided;
-    /** Whether the node itself had room for it. */
-    private boolean accepted;
-
-    private boolean awaited;
-    /** Whether the admission of the upstream has been run. */
-    private boolean admitted;
-
-    private boolean background;
 
     Exchange(LoopExchanges traffic) {
         this.loop = traffic.loop();
@@ -131,14 +120,7 @@ public final class Exchange {
         snapshot = Snapshot.EMPTY;
         preparedRoute = null;
         webSocket = false;
-        background = false;
-        expectsContinue = false;
-        keepAlive = false;
-        decided = false;
-        accepted = false;
-        awaited = false;
-        admitted = false;
-        nextFilter = 0;
+        progress.clear();
         setWeight(1);
         enter(Phase.READ_HEAD);
     }
@@ -197,12 +179,12 @@ public final class Exchange {
             parser.reserve(count);
             in.readBytes(parser.buffer(), parser.limit(), count);
             parser.added(count);
-            RequestParser.Progress progress = parser.parse(terms.headBytes(), terms.fields());
-            if (progress == RequestParser.Progress.BAD) {
+            RequestParser.Progress parsed = parser.parse(terms.headBytes(), terms.fields());
+            if (parsed == RequestParser.Progress.BAD) {
                 reject(parser.fault().problem());
                 return;
             }
-            if (progress == RequestParser.Progress.DONE) {
+            if (parsed == RequestParser.Progress.DONE) {
                 in.readerIndex(in.readerIndex() - (parser.limit() - parser.end()));
                 decideSafely(terms);
                 return;
@@ -217,14 +199,15 @@ public final class Exchange {
         beginTrace();
         record.headFault = problem.detail().isEmpty() ? null : problem.detail();
         request.from(client().peer().address(), client().settings().name());
-        keepAlive = false;
+        progress.keepAlive = false;
         respondWithProblem(problem);
     }
 
     private void beginTrace() {
         if (reusedTrace != null) {
-            reusedTrace.begin(decided ? request : null, client().peer().trusted());
-            reusedTrace.secure = decided ? context.isSecure() : client().peer().secure();
+            reusedTrace.begin(progress.decided ? request : null, client().peer().trusted());
+            reusedTrace.secure =
+                    progress.decided ? context.isSecure() : client().peer().secure();
             record.trace = reusedTrace;
         }
     }
@@ -255,7 +238,7 @@ public final class Exchange {
     private void decide(ListenerState.Settings terms) {
         enter(Phase.DECIDE);
         record.startNanos = System.nanoTime();
-        decided = true;
+        progress.decided = true;
         // Before the snapshot is read: the node may catch up between the two.
         boolean stale = loop.snapshots().freshness().isStale(record.startNanos);
         snapshot = loop.snapshots().current();
@@ -264,13 +247,13 @@ public final class Exchange {
         beginTrace();
         HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
-        keepAlive = request.keepsConnection();
+        progress.keepAlive = request.keepsConnection();
         // NTLM and Negotiate need one connection for several requests.
         if (terms.maxAgeNanos() != 0
-                && keepAlive
+                && progress.keepAlive
                 && client().isTooOld(record.startNanos)
                 && !BoundConnections.hasCredentials(request)) {
-            keepAlive = false;
+            progress.keepAlive = false;
             loop.recorder().connectionExpired(terms.name());
         }
         if (stale) {
@@ -283,7 +266,7 @@ public final class Exchange {
     /** Waits for resynchronization after a pause, during which the configuration may have changed. */
     private void awaitSnapshot(ListenerState.Settings terms) {
         enter(Phase.AWAIT);
-        awaited = true;
+        progress.awaited = true;
         client().setDeadline(record.startNanos + AWAIT_NANOS);
         loop.snapshots()
                 .freshness()
@@ -294,7 +277,7 @@ public final class Exchange {
         if (phase != Phase.AWAIT) {
             return;
         }
-        awaited = false;
+        progress.awaited = false;
         enter(Phase.DECIDE);
         if (current) {
             snapshot = loop.snapshots().current();
@@ -320,7 +303,7 @@ public final class Exchange {
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
         problem = problem == null ? RequestChecks.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
-        expectsContinue = expects && !DataPlaneProblems.BAD_EXPECTATION.equals(problem);
+        progress.expectsContinue = expects && !DataPlaneProblems.BAD_EXPECTATION.equals(problem);
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
         if (problem == null && request.hidesParent() && !match.isForwardedAsSent()) {
             rejectPath();
@@ -344,7 +327,7 @@ public final class Exchange {
         } else if (loop.shedder().isAlert() && !loop.admitsRequest(context.importance())) {
             respondWithProblem(retryLater(NodeResources.LOW_CPU));
         } else {
-            accepted = true;
+            progress.accepted = true;
             runFilters();
         }
     }
@@ -353,20 +336,20 @@ public final class Exchange {
     private void rejectPath() {
         Problem problem = HeadFault.BAD_PATH.problem();
         record.headFault = problem.detail();
-        keepAlive = false;
+        progress.keepAlive = false;
         respondWithProblem(problem);
     }
 
     /** Serves an internal request, which is not client traffic and is never forwarded. */
     private void serveInternal(RoutePlan own) {
-        background = true;
+        progress.background = true;
         record.route = own;
         request.from(client().peer().address(), client().settings().name());
         runFilters();
     }
 
     boolean isOwnTraffic() {
-        return background;
+        return progress.background;
     }
 
     private void tellClientCertificate() {
@@ -378,13 +361,13 @@ public final class Exchange {
 
     private void runFilters() {
         Filter[] filters = route().filters();
-        while (nextFilter < filters.length || held.isDue()) {
+        while (progress.nextFilter < filters.length || held.isDue()) {
             enter(Phase.DECIDE);
             if (record.trace != null) {
-                record.trace.enter(nextFilter < filters.length ? filters[nextFilter].phase() : "");
+                record.trace.enter(progress.nextFilter < filters.length ? filters[progress.nextFilter].phase() : "");
             }
-            Filter.Outcome outcome = nextFilter < filters.length
-                    ? filters[nextFilter++].onRequest(context)
+            Filter.Outcome outcome = progress.nextFilter < filters.length
+                    ? filters[progress.nextFilter++].onRequest(context)
                     : held.collect(Integer.MAX_VALUE, () -> resume(Filter.Outcome.CONTINUE));
             if (!passes(outcome)) {
                 return;
@@ -398,7 +381,7 @@ public final class Exchange {
             respondDenied();
         } else if (outcome == Filter.Outcome.WAIT) {
             enter(Phase.AWAIT);
-            awaited = true;
+            progress.awaited = true;
             awaitOthersOrBody();
         }
         return outcome == Filter.Outcome.CONTINUE;
@@ -406,10 +389,10 @@ public final class Exchange {
 
     /** Returns false if the request waits in the upstream's queue. That counts towards its total timeout. */
     private boolean admit() {
-        if (admitted) {
+        if (progress.admitted) {
             return true;
         }
-        admitted = true;
+        progress.admitted = true;
         if (passes(context.upstream().admission().onRequest(context))) {
             return true;
         }
@@ -455,7 +438,7 @@ public final class Exchange {
             awaitOthersOrBody();
             return;
         }
-        awaited = false;
+        progress.awaited = false;
         context.plugin = null;
         try {
             enter(Phase.DECIDE);
@@ -527,7 +510,7 @@ public final class Exchange {
             reply(redirect.status(), "", NOTHING);
         } else if (admit()) {
 
-            if (context.identity != null && !background) {
+            if (context.identity != null && !progress.background) {
                 traffic.identified().enter(this, context.identity.lifetime());
             }
             forwarding.start();
@@ -577,7 +560,8 @@ public final class Exchange {
             return;
         }
         Routing routing = (snapshot.revision() > 0 ? snapshot : loop.snapshots().current()).routing();
-        Routing.ErrorPage page = background ? null : routing.errorPage(context, record.route, decided, problem);
+        Routing.ErrorPage page =
+                progress.background ? null : routing.errorPage(context, record.route, progress.decided, problem);
         if (page != null) {
             reply(problem.status(), page.type(), page.body());
             return;
@@ -604,9 +588,9 @@ public final class Exchange {
     }
 
     private void reply(int newStatus, String contentType, byte[] content) {
-        boolean unread = decided && !body.ended();
-        boolean drained = unread && !expectsContinue && body.left() <= MAX_DRAINED;
-        keepAlive &= !unread || drained;
+        boolean unread = progress.decided && !body.ended();
+        boolean drained = unread && !progress.expectsContinue && body.left() <= MAX_DRAINED;
+        progress.keepAlive &= !unread || drained;
         record.status = newStatus;
         HeadBuffer out = loop.headBytes();
         ResponseHeadWriter.writeLocal(out, newStatus, contentType, content.length, preparedRoute, this, loop);
@@ -614,13 +598,13 @@ public final class Exchange {
         int length = bodiless ? 0 : content.length;
         client().sendLocal(out, content, length);
         record.bytesOut = length;
-        if (drained && keepAlive) {
+        if (drained && progress.keepAlive) {
             record();
             enter(Phase.DRAIN);
             client().setDeadline(System.nanoTime() + client().settings().bodyNanos());
             client().resume();
         } else {
-            end(keepAlive, unread || !decided);
+            end(progress.keepAlive, unread || !progress.decided);
         }
     }
 
@@ -658,23 +642,23 @@ public final class Exchange {
         held.clear();
         response.live = null; // these may hold a whole body
         response.watched = null;
-        if (!awaited) {
+        if (!progress.awaited) {
             traffic.recycle(this);
         }
     }
 
     private void record() {
         response.endWatch();
-        context.slots.release(record, decided ? body.data() : 0);
-        if (background) {
+        context.slots.release(record, progress.decided ? body.data() : 0);
+        if (progress.background) {
             return;
         }
-        if (accepted && record.status != 0) {
+        if (progress.accepted && record.status != 0) {
             loop.shedder().onServed();
         }
         record.endNanos = System.nanoTime();
-        record.head = decided ? request : null;
-        record.bytesIn = decided ? body.data() : 0;
+        record.head = progress.decided ? request : null;
+        record.bytesIn = progress.decided ? body.data() : 0;
         record.consumer = context.identity == null ? record.keyOwner : context.identity.consumer();
 
         record.protocol = context.protocol();
@@ -689,8 +673,8 @@ public final class Exchange {
 
     /** Sends 100 Continue if the client expects it. */
     void sendContinue() {
-        if (expectsContinue) {
-            expectsContinue = false;
+        if (progress.expectsContinue) {
+            progress.expectsContinue = false;
             client().sendContinue();
         }
     }
@@ -712,7 +696,7 @@ public final class Exchange {
                 respondWithProblem(
                         held.isAwaited()
                                 ? DataPlaneProblems.HEAD_TIMEOUT
-                                : admitted ? DataPlaneProblems.TOTAL_TIMEOUT : DataPlaneProblems.UNDECIDED);
+                                : progress.admitted ? DataPlaneProblems.TOTAL_TIMEOUT : DataPlaneProblems.UNDECIDED);
             }
             case CONNECT, FORWARD, RESPOND -> {
                 if (serving.isActive()) {
@@ -770,7 +754,7 @@ public final class Exchange {
         serving.clear();
         forwarding.abandon();
         enter(Phase.DONE);
-        if (decided && at != Phase.DRAIN) {
+        if (progress.decided && at != Phase.DRAIN) {
             if (at != Phase.TUNNEL) {
                 record.resetBy(ExchangeRecord.Reset.CLIENT_CLOSED);
             }
@@ -791,10 +775,10 @@ public final class Exchange {
     }
 
     void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {
-        background = true;
+        progress.background = true;
         boolean read = parser.parseWhole(RepeatedHead.of(first.request, first.match.isForwardedAsSent()));
         record.startNanos = System.nanoTime();
-        decided = true;
+        progress.decided = true;
         snapshot = first.snapshot;
         request.from(first.request);
         requestId.make(loop, first.requestId.header());
@@ -809,9 +793,9 @@ public final class Exchange {
         context.identity = first.context.identity;
         changes.copy(first.changes);
         client().beginBody(body, request.headers(), changes.refusedTrailers);
-        nextFilter = first.nextFilter;
+        progress.nextFilter = first.progress.nextFilter;
         enter(Phase.AWAIT);
-        awaited = true;
+        progress.awaited = true;
         try {
             resume(instead.apply(context));
         } catch (RuntimeException e) {
@@ -821,12 +805,12 @@ public final class Exchange {
 
     /** Decides on connection reuse before the response head is written. */
     public void decideKeepAlive(boolean bodyDelimited) {
-        keepAlive &= bodyDelimited && body.ended() && !traffic.draining();
+        progress.keepAlive &= bodyDelimited && body.ended() && !traffic.draining();
     }
 
     /** Whether the connection is closed as soon as the response is written. */
     public boolean isLast() {
-        return !keepAlive && body.ended() && phase != Phase.TUNNEL;
+        return !progress.keepAlive && body.ended() && phase != Phase.TUNNEL;
     }
 
     /** Ends an exchange without a client after its response was aborted. */
@@ -854,14 +838,14 @@ public final class Exchange {
     }
 
     boolean keepAlive() {
-        return keepAlive;
+        return progress.keepAlive;
     }
 
     ResponseHeadWriter.Persistence persistence() {
         if (phase == Phase.TUNNEL) {
             return ResponseHeadWriter.Persistence.UPGRADE;
         }
-        if (!keepAlive || traffic.draining()) {
+        if (!progress.keepAlive || traffic.draining()) {
             return ResponseHeadWriter.Persistence.CLOSE;
         }
         return request.http10() ? ResponseHeadWriter.Persistence.KEEP_ALIVE : ResponseHeadWriter.Persistence.USUAL;
