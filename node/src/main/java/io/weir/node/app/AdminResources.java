@@ -4,11 +4,10 @@ import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.NodeModule;
 import io.weir.node.alerts.AlertResource;
 import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.audit.AuditResource;
-import io.weir.node.auth.KeysResource;
-import io.weir.node.auth.revocation.RevocationResource;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.backup.BackupResource;
 import io.weir.node.backup.BackupService;
@@ -17,7 +16,6 @@ import io.weir.node.cache.PurgeService;
 import io.weir.node.certificates.CertificateResource;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.NodeCalls;
-import io.weir.node.concurrency.ConcurrencyResource;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.configuration.ConfigChanges;
 import io.weir.node.configuration.ConfigResource;
@@ -32,18 +30,14 @@ import io.weir.node.errors.ErrorResource;
 import io.weir.node.explain.ExplainResource;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.UpstreamResource;
-import io.weir.node.limits.ConsumerLimitsResource;
-import io.weir.node.limits.LimitQuery;
-import io.weir.node.limits.LimitResource;
-import io.weir.node.maintenance.MaintenanceResource;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutResource;
 import io.weir.node.sessions.SessionResource;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.FormerRoutes;
-import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.NodeResources;
+import io.weir.node.state.NodeServices;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.status.ClusterResource;
 import io.weir.node.status.DiagnosticsResource;
@@ -66,22 +60,17 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** The admin resources of all features, each with the services that it uses. */
+/** The admin resources of all features. Those of policies come from their modules. */
 public record AdminResources(
+        NodeServices services,
         Supplier<FormerRoutes> formerRoutes,
-        NodeCalls calls,
         HealthService health,
         SessionQuery sessions,
-        LimitQuery limits,
-        RevocationService revocations,
         PurgeService purges,
         CertificateService certificates,
         TrafficService traffic,
-        ClusterUsage usage,
         ClusterErrors errors,
         ClusterAlerts alerts,
-        MaintenanceService maintenance,
-        HoldService holds,
         RegistrationService registrations,
         ClusterRollouts rollouts,
         RecentRequests recent,
@@ -98,12 +87,15 @@ public record AdminResources(
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         InstantSource clock = InstantSource.system();
         ConfigService config = ports.config();
+        NodeCalls calls = services.get(NodeCalls.class);
+        ClusterUsage usage = services.get(ClusterUsage.class);
         StoredConsumers stored = consumers.consumers();
         NameCheck names = new NameCheck(config, usage, stored);
         ConfigResource configuration = new ConfigResource(
                 system,
                 config,
-                new ConfigChanges.Services(ports.cluster(), usage, certificates, revocations, consumers),
+                new ConfigChanges.Services(
+                        ports.cluster(), usage, certificates, services.get(RevocationService.class), consumers),
                 blocking);
         List<AdminExtension> all = List.of(
                 configuration,
@@ -111,15 +103,9 @@ public record AdminResources(
                 new ClusterResource(ports, health),
                 new VersionResource(config, traffic, usage, clock),
                 new ConsumerResource(system, consumers, config, blocking),
-                new KeysResource(config, revocations, usage, stored, clock),
                 new LoadResource(calls, recent, held),
                 new UpstreamResource(config, health),
-                new MaintenanceResource(config, maintenance),
-                new ConcurrencyResource(config, holds, calls, clock),
-                new LimitResource(config, limits, stored),
-                new ConsumerLimitsResource(limits, usage, stored),
                 new SessionResource(config, sessions),
-                new RevocationResource(system, config, revocations, names, stored),
                 new CacheResource(purges, blocking),
                 new TokenResource(system, ports.tokens(), ports.cluster()),
                 new AuditResource(ports.audit()),
@@ -135,7 +121,7 @@ public record AdminResources(
                         certificates,
                         resources,
                         rollouts::report,
-                        holds,
+                        services.get(HoldService.class),
                         formerRoutes,
                         clock),
                 diagnostics,
@@ -145,5 +131,8 @@ public record AdminResources(
                 new RolloutResource(rollouts, config, configuration),
                 new ExplainResource(explainer, configuration));
         all.forEach(resource -> resource.register(routes, ports, system));
+        for (NodeModule module : NodeModule.all()) {
+            module.resources(system, services, config).forEach(resource -> resource.register(routes, ports, system));
+        }
     }
 }

@@ -10,10 +10,10 @@ import io.weir.node.admin.AdminIssuer;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminServices.NodeInfo;
+import io.weir.node.admin.NodeModule;
 import io.weir.node.alerts.AlertWiring;
 import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.audit.ClusterAudit;
-import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.signature.VerificationKey;
 import io.weir.node.backup.ClusterBackup;
@@ -26,9 +26,9 @@ import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
-import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.Stager;
 import io.weir.node.consumers.ConsumerStore;
@@ -40,16 +40,20 @@ import io.weir.node.discovery.HostResolver;
 import io.weir.node.health.ClusterHealth;
 import io.weir.node.kubernetes.KubernetesWiring;
 import io.weir.node.limits.ClusterLimits;
-import io.weir.node.maintenance.ClusterMaintenance;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.PauseDetector;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.plugins.Plugins;
+import io.weir.node.policystate.ClusterPolicyStates;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
+import io.weir.node.sessions.SessionService;
+import io.weir.node.state.HttpCalls;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
@@ -63,6 +67,7 @@ import io.weir.node.upgrade.OldQuotas;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.DailyUsage;
 import io.weir.node.versions.ClusterTraffic;
+import io.weir.policy.api.Caches;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
@@ -92,21 +97,22 @@ final class ControlWiring {
     private final Sealer sealing;
     private final ClusterCalls calls;
     private final ClusterAudit audit;
-    private final ClusterMaintenance maintenance;
+
     private final ClusterTraffic traffic;
     private final ClusterDns dns;
     final AlertWiring alerts;
     private final RolloutCounters rolloutCounters = new RolloutCounters(this::unanswered);
     final ClusterLimits limits;
-    final ClusterConcurrency concurrency;
+
     final ClusterSessions sessions;
     final ClusterRevocations revocations;
     final ClusterTokens tokens;
-    final ClusterReplays replays;
+
     final CacheWiring cache;
     final ClusterRegistrations registrations;
     final StoredConsumers consumers;
     final ClusterUsage usage;
+    final NodeServices services;
 
     /** Null unless it is enabled, so that none of its classes is loaded. */
     private final @Nullable KubernetesWiring kubernetes;
@@ -127,16 +133,14 @@ final class ControlWiring {
         this.calls = calls;
         limits = ClusterLimits.start(
                 system, InstantSource.system(), () -> new OldQuotas(system, InstantSource.system()));
-        snapshots.onRemoval(limits::retain);
+
         snapshots.onRemoval(telemetry::retain);
-        concurrency = new ClusterConcurrency(system);
-        snapshots.onRemoval(concurrency.limits()::retain);
+
         sessions = ClusterSessions.start(system, calls, snapshots, settings.dataDir());
         revocations = ClusterRevocations.start(system);
         ClusterLog log = ClusterLog.get(system);
         consumers = new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion);
 
-        replays = ClusterReplays.start(system);
         cache = CacheWiring.start(system, calls, settings.dataDir(), telemetry);
         traffic = new ClusterTraffic(system, calls, telemetry.versions());
         membership.afterDraining("version-callers", () -> traffic.handOver().thenApply(missing -> Done.getInstance()));
@@ -145,7 +149,7 @@ final class ControlWiring {
         kubernetes =
                 settings.kubernetes().isPresent() ? new KubernetesWiring(system, settings, snapshots, sealing) : null;
         tokens = ClusterTokens.start(system);
-        maintenance = ClusterMaintenance.start(system, snapshots.maintenance());
+
         audit = ClusterAudit.start(system, settings.name(), settings.dataDir());
         usage = new ClusterUsage(
                 settings.dataDir().resolve("usage"),
@@ -165,13 +169,29 @@ final class ControlWiring {
         SentMessages.of(system).registerMetrics(telemetry);
         PeriodicWork.registerMetrics(telemetry);
         Plugins.registerMetrics(telemetry);
-        limits.registerMetrics(telemetry);
-        concurrency.registerMetrics(telemetry);
+
         sessions.registerMetrics(telemetry);
-        revocations.registerMetrics(telemetry);
-        replays.registerMetrics(telemetry);
+
         dns.registerMetrics(telemetry);
         usage.registerMetrics(telemetry);
+
+        NodeServices node = NodeServices.NONE
+                .with(Snapshots.class, snapshots)
+                .with(NodeCalls.class, calls)
+                .with(HttpCalls.class, new OutboundCalls())
+                .with(Sealer.class, sealing)
+                .with(ClusterLimits.class, limits)
+                .with(ClusterRevocations.class, revocations)
+                .with(ClusterUsage.class, usage)
+                .with(SessionService.class, sessions)
+                .with(Caches.class, cache.caches())
+                .with(StoredConsumers.class, consumers)
+                .with(PolicyStates.class, new ClusterPolicyStates(log, limits, InstantSource.system()))
+                .awaiting(tokens::caughtUp);
+        for (NodeModule module : NodeModule.all()) {
+            node = module.start(system, node, telemetry);
+        }
+        services = node;
     }
 
     private long unanswered(String upstream) {
@@ -266,20 +286,15 @@ final class ControlWiring {
                         == snapshots.current().listeners().size(),
                 dataPlane::servesHttp3);
         AdminResources resources = new AdminResources(
+                services,
                 () -> snapshots.formerRoutes,
-                calls,
                 health,
                 sessions,
-                limits,
-                revocations,
                 cache.purges(),
                 certificates,
                 traffic,
-                usage,
                 alerts.errors(),
                 alerts.open(config, usage, health, keys.certificates()),
-                maintenance,
-                concurrency,
                 registrations,
                 ClusterRollouts.start(
                         system, calls, config, rolloutCounters, InstantSource.system(), ClusterRollouts.INTERVAL),
@@ -319,10 +334,7 @@ final class ControlWiring {
                 audit,
                 limits,
                 revocations.freshness(),
-                () -> revocations.caughtUp()
-                        && tokens.caughtUp()
-                        && maintenance.caughtUp()
-                        && concurrency.entries().caughtUp(),
+                services::caughtUp,
                 telemetry::metricsText,
                 resources);
         if (kubernetes != null) {

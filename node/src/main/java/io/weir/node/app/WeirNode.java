@@ -16,7 +16,6 @@ import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
 import io.weir.node.admin.NodeLifecycle;
 import io.weir.node.app.Main.BuildVersion;
-import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.auth.token.OidcAdminRoles;
@@ -25,7 +24,6 @@ import io.weir.node.certificates.AdminTls;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ClusterCalls;
-import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
@@ -33,7 +31,6 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.SystemdNotifier;
@@ -49,18 +46,12 @@ import io.weir.node.log.FileDisk;
 import io.weir.node.membership.JoinWatch;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.ReleaseGuard;
-import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.policystate.ClusterPolicyStates;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.CookieKeys;
-import io.weir.node.sessions.SessionService;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
-import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.NodeServices;
-import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
@@ -69,13 +60,11 @@ import io.weir.node.support.ReplicationResult;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.upgrade.Upgrade;
-import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -424,7 +413,7 @@ final class WeirNode implements RejoinLoop.Node {
         watchFiles(own, "listener-tls-files", FILE_POLL_INTERVAL, dataPlane::refreshTls);
         adminTls.ifPresent(
                 ownTls -> Periodic.startBlocking(own.system(), "admin-tls-files", FILE_POLL_INTERVAL, ownTls::refresh));
-        HttpCalls calls = new OutboundCalls();
+        HttpCalls calls = control.services.get(HttpCalls.class);
         IdentityProviders providers = new IdentityProviders(
                 calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations
                         .revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by)
@@ -440,20 +429,7 @@ final class WeirNode implements RejoinLoop.Node {
                 secrets,
                 files,
                 CryptoWorkers.start(),
-                NodeServices.NONE
-                        .with(Limiters.class, control.limits)
-                        .with(SessionService.class, control.sessions)
-                        .with(Revocations.class, control.revocations.index())
-                        .with(HttpCalls.class, calls)
-                        .with(IdentityProviders.class, providers)
-                        .with(ReplayDetector.class, control.replays)
-                        .with(Caches.class, control.cache.caches())
-                        .with(ConcurrencyLimits.class, control.concurrency.limits())
-                        .with(StoredConsumers.class, control.consumers)
-                        .with(
-                                PolicyStates.class,
-                                new ClusterPolicyStates(
-                                        ClusterLog.get(own.system()), control.limits, InstantSource.system()))));
+                control.services.with(IdentityProviders.class, providers)));
         GatewayStager stager = new GatewayStager(
                 certificates,
                 compiler,

@@ -4,12 +4,25 @@ import io.weir.config.model.Policy;
 import io.weir.config.parse.AuthenticateReader;
 import io.weir.config.parse.AuthorizeReader;
 import io.weir.config.parse.PolicyKind;
-import io.weir.node.state.CoreModule;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.NodeModule;
+import io.weir.node.auth.replay.ClusterReplays;
+import io.weir.node.auth.revocation.ClusterRevocations;
+import io.weir.node.auth.revocation.RevocationResource;
+import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.state.NodeServices;
+import io.weir.node.support.Metrics;
+import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.NameCheck;
 import io.weir.policy.api.Stage;
+import java.time.InstantSource;
 import java.util.List;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policies {@code authenticate} and {@code authorize}, and what they require of other routes. */
-public final class AuthModule implements CoreModule {
+public final class AuthModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(AuthenticateReader.KIND, AuthorizeReader.KIND);
@@ -24,5 +37,27 @@ public final class AuthModule implements CoreModule {
         filters.optional(Stage.PROTECT, auth::denyWithoutRule);
         filters.perPolicy(Stage.AUTHENTICATE, Policy.Authenticate.class, auth::authenticator);
         filters.withRoute(Stage.AUTHORIZE, Policy.Authorize.class, auth::authorize);
+    }
+
+    @Override
+    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
+        ClusterRevocations revocations = node.get(ClusterRevocations.class);
+        ClusterReplays replays = ClusterReplays.start(system);
+        revocations.registerMetrics(metrics);
+        replays.registerMetrics(metrics);
+        return node.with(Revocations.class, revocations.index())
+                .with(RevocationService.class, revocations)
+                .with(ReplayDetector.class, replays)
+                .awaiting(revocations::caughtUp);
+    }
+
+    @Override
+    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
+        RevocationService revocations = node.get(RevocationService.class);
+        ClusterUsage usage = node.get(ClusterUsage.class);
+        StoredConsumers stored = node.get(StoredConsumers.class);
+        return List.of(
+                new KeysResource(config, revocations, usage, stored, InstantSource.system()),
+                new RevocationResource(system, config, revocations, new NameCheck(config, usage, stored), stored));
     }
 }

@@ -3,9 +3,16 @@ package io.weir.node.limits;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.RateLimitReader;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.NodeModule;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
-import io.weir.node.state.CoreModule;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.Snapshots;
+import io.weir.node.support.Metrics;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import java.util.Comparator;
@@ -13,9 +20,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policy {@code rate-limit}. */
-public final class RateLimitModule implements CoreModule {
+public final class RateLimitModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(RateLimitReader.KIND);
@@ -41,5 +49,22 @@ public final class RateLimitModule implements CoreModule {
                         shared,
                         key -> new RateLimitFilter(
                                 policy.keys(), Objects.requireNonNull(limits.get(policy.name())), key)));
+    }
+
+    @Override
+    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
+        ClusterLimits limits = node.get(ClusterLimits.class);
+        node.get(Snapshots.class).onRemoval(limits::retain);
+        limits.registerMetrics(metrics);
+        return node.with(Limiters.class, limits).with(LimitQuery.class, limits);
+    }
+
+    @Override
+    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
+        LimitQuery limits = node.get(LimitQuery.class);
+        StoredConsumers stored = node.get(StoredConsumers.class);
+        return List.of(
+                new LimitResource(config, limits, stored),
+                new ConsumerLimitsResource(limits, node.get(ClusterUsage.class), stored));
     }
 }

@@ -8,9 +8,13 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.app.AdminResources;
+import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cluster.ClusterView;
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.concurrency.decide.GateTable;
+import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.RegistrationService;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
@@ -22,6 +26,7 @@ import io.weir.node.state.ExplainService;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.NodeResources;
+import io.weir.node.state.NodeServices;
 import io.weir.node.status.DiagnosticsTest;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.telemetry.Telemetry;
@@ -123,22 +128,26 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
                 () -> listening,
                 () -> false);
+        ConsumerStore consumers =
+                new TestConsumers().store(() -> config.live().document().consumers());
         AdminResources resources = new AdminResources(
+                NodeServices.NONE
+                        .with(NodeCalls.class, logCalls)
+                        .with(LimitQuery.class, this)
+                        .with(RevocationService.class, revocations)
+                        .with(ClusterUsage.class, usage)
+                        .with(MaintenanceService.class, maintenance)
+                        .with(HoldService.class, new FakeHolds())
+                        .with(StoredConsumers.class, consumers.consumers()),
                 () -> FormerRoutes.NONE,
-                logCalls,
                 this,
                 (upstream, max) -> CompletableFuture.completedFuture(
                         new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))),
-                this,
-                revocations,
                 purges,
                 certificates,
                 () -> CompletableFuture.completedFuture(traffic),
-                usage,
                 errors,
                 TestErrors.NO_ALERTS,
-                maintenance,
-                new FakeHolds(),
                 new NoRegistrations(),
                 rollouts.orElseGet(() -> new ClusterRollouts(
                         logCalls, config, new RolloutCounters(upstream -> 0), InstantSource.system())),
@@ -148,7 +157,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 DiagnosticsTest.resource(logCalls, names()),
                 () -> new NodeResources(0, 1, 3, 100, 2, 100, false),
                 backups,
-                new TestConsumers().store(() -> config.live().document().consumers()));
+                consumers);
         return new AdminServices(
                 facts,
                 this,
