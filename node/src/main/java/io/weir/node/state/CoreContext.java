@@ -138,4 +138,21 @@ public interface CoreContext extends FilterContext {
 
         void timedOut(FilterContext exchange);
     }
+
+    /** What an earlier filter has attached to the request; null if there is none. */
+    <T> @Nullable T attached(Class<T> type);
+
+    /** Keeps a value until the request ends, in place of another of its class. */
+    void attach(Object value);
+
+    /** Once the request has been sent, it is not retried or hedged, whatever its method and the route say. */
+    void sendOnce();
+
+    boolean isSentOnce();
+
+    /** How many attempts may have reached a backend so far. With 0, none has. */
+    int timesSent();
+
+    /** Runs the task on the request's loop when the exchange ends, with any outcome, before it is logged. */
+    void onEnd(Runnable task);
 }

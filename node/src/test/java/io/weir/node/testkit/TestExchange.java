@@ -345,4 +345,36 @@ public final class TestExchange implements StubContext, CoreContext {
 
     @Override
     public void mapLocations(@Nullable LocationRewriter rewriter) {}
+
+    private final List<Object> attachments = new ArrayList<>();
+
+    @Override
+    public <T> @Nullable T attached(Class<T> type) {
+        return attachments.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public void attach(Object value) {
+        attachments.add(0, value);
+    }
+
+    @Override
+    public void sendOnce() {}
+
+    @Override
+    public boolean isSentOnce() {
+        return false;
+    }
+
+    @Override
+    public int timesSent() {
+        return 0;
+    }
+
+    @Override
+    public void onEnd(Runnable task) {}
 }

@@ -36,5 +36,11 @@ public enum Stage {
     TRANSCODE,
     /** Stands in for the upstream, so it comes after all that may respond without one. */
     FAULT,
+    /** After all that may reject a request, so that its key stays free. */
+    IDEMPOTENCY,
+    /** This and the later stages run again for each provider that is tried. */
+    MODELS,
+    /** Sees the body that the backend will get. */
+    BUDGET,
     STICKY_SESSION
 }

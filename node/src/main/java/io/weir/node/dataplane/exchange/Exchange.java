@@ -637,7 +637,7 @@ public final class Exchange {
     /** Returns this object to the pool, unless a pending filter may still call back. */
     private void recycle() {
         setWeight(0);
-        context.cancelDelay();
+        context.release();
         traffic.identified().leave(this);
         held.clear();
         response.live = null; // these may hold a whole body
@@ -649,6 +649,7 @@ public final class Exchange {
 
     private void record() {
         response.endWatch();
+        context.end();
         context.slots.release(record, progress.decided ? body.data() : 0);
         if (progress.background) {
             return;

@@ -28,6 +28,8 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +60,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Nullable
     Consumer<ParsedResponse> headListener;
 
+    int timesSent;
     long extraWaitNanos;
     long tunnelIdleNanos;
     long tunnelLifetimeNanos;
@@ -67,6 +70,9 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     private final Background background;
     private @Nullable UpstreamPlan target;
     private @Nullable String stuckTo;
+    private final List<Object> attachments = new ArrayList<>(0);
+    private @Nullable Runnable atEnd;
+    private boolean once;
     private @Nullable Future<?> delay;
 
     ExchangeContext(Exchange exchange, LoopExchanges traffic) {
@@ -83,17 +89,82 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         headListener = null;
         target = null;
         stuckTo = null;
+        timesSent = 0;
+        once = false;
         extraWaitNanos = 0;
         tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
         tunnelLifetimeNanos = 0;
     }
 
-    /** Call at the end, so that it does not keep an abandoned request in memory. */
-    void cancelDelay() {
+    /** A pending delay would keep an abandoned request in memory. */
+    private void cancelDelay() {
         if (delay != null) {
             delay.cancel(false);
             delay = null;
         }
+    }
+
+    /** Call once or more when the exchange ends. */
+    void end() {
+        Runnable tasks = atEnd;
+        atEnd = null;
+        if (tasks != null) {
+            tasks.run();
+        }
+    }
+
+    /** Call when the exchange is recycled. Attachments may hold a whole body. */
+    void release() {
+        cancelDelay();
+        end();
+        attachments.clear();
+    }
+
+    @Override
+    public <T> @Nullable T attached(Class<T> type) {
+        for (int i = 0; i < attachments.size(); i++) {
+            if (type.isInstance(attachments.get(i))) {
+                return type.cast(attachments.get(i));
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void attach(Object value) {
+        attachments.removeIf(value.getClass()::isInstance);
+        attachments.add(value);
+    }
+
+    @Override
+    public void sendOnce() {
+        once = true;
+    }
+
+    @Override
+    public boolean isSentOnce() {
+        return once;
+    }
+
+    @Override
+    public int timesSent() {
+        return timesSent;
+    }
+
+    /** Whether another attempt could be the second that a backend gets, although that is forbidden. */
+    boolean isSpent() {
+        return once && timesSent > 0;
+    }
+
+    @Override
+    public void onEnd(Runnable task) {
+        Runnable earlier = atEnd;
+        atEnd = earlier == null
+                ? task
+                : () -> {
+                    earlier.run();
+                    task.run();
+                };
     }
 
     @Override

@@ -269,6 +269,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     @Override
     public boolean isRepeatable() {
         return exchange.changes.retriedMethod().isIdempotent()
+                && !exchange.context.isSentOnce()
                 && exchange.bodyReader().ended()
                 && rules().retries.repeatsAfterReset();
     }
@@ -306,6 +307,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
                 taken.framesBodies(),
                 exchange.record.upstreamStartNanos);
         attempts.sent(taken.isReused());
+        exchange.context.timesSent++;
         taken.sendHead(loop.headBytes(), upload.isEmpty());
         upload.start();
     }
@@ -324,6 +326,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     void sendAgain(UpstreamStream to, EndpointPlan other, ResponseSink sink, long nowNanos) {
         to.useFor(exchange.client().channel(), exchange.request);
         to.begin(sink, isHead());
+        exchange.context.timesSent++;
         upload.sendAgain(to, other, nowNanos);
     }
 
@@ -754,6 +757,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** The attempt failed before a response started. */
     private void fail(UpstreamFailure failure) {
         attempts.remember(failure);
+        if (failure == UpstreamFailure.REFUSED && attempts.isSent()) {
+            exchange.context.timesSent--;
+        }
         if (span != null) {
             span.error = DataPlaneProblems.of(failure).type();
         }
@@ -770,7 +776,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     }
 
     private boolean isReplayable() {
-        return upload.isReplayable() || exchange.bodyReader().data() == 0 && !attempts.isSent();
+        return !exchange.context.isSpent()
+                && (upload.isReplayable() || exchange.bodyReader().data() == 0 && !attempts.isSent());
     }
 
     private void retry() {

@@ -55,6 +55,7 @@ final class HedgedRequest implements ConnectionRequester {
     static @Nullable HedgedRequest of(Exchange exchange, Forwarder forwarder, LoopExchanges traffic, Hedge hedge) {
         if (!hedge.idempotent() && !exchange.changes.retriedMethod().isIdempotent()
                 || exchange.webSocket
+                || exchange.context.isSentOnce()
                 || exchange.isOwnTraffic()
                 || BoundConnections.hasCredentials(exchange.request)) {
             return null;
