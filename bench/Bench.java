@@ -18,6 +18,7 @@ final class Bench {
             case "cache" -> new CacheBench(options).run();
             case "auth" -> new AuthBench(options).run();
             case "cluster" -> new ClusterBench(options).run();
+            case "budget" -> new BudgetBench(options).run();
             case "customers" -> new CustomersBench(options).run();
             case "kubernetes" -> new KubernetesBench(options).run();
             case "overload" -> new OverloadBench(options).run();

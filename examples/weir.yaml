@@ -55,6 +55,13 @@ policies:
     authenticate: { any-of: [{ api-key: { header: X-Api-Key } }, { api-key: { query: api-key } }] }
   - name: per-consumer
     rate-limit: { key: consumer, rate: 100/s, burst: 100 }
+  # Prices are for a million tokens. Each response of the demo's model costs 0.01.
+  - name: five-cents
+    budget:
+      key: consumer
+      amount: 0.055
+      per: month
+      prices: { demo: { input: 2.50, output: 10, max-output: 1000 } }
   - name: no-server-field
     headers:
       response: { remove: [Server] }
@@ -112,6 +119,11 @@ routes:
   - name: private
     match: { path: /private/** }
     policies: [pages, careful, small, signed-in, per-consumer]
+    to: demo
+
+  - name: model
+    match: { path: /v1/chat/completions }
+    policies: [signed-in, five-cents]
     to: demo
 
   - name: formats

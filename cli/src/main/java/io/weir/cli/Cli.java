@@ -42,6 +42,7 @@ public final class Cli {
         all.addAll(ExplainCommands.all());
         all.addAll(TrafficCommands.all());
         all.addAll(RuntimeCommands.all());
+        all.addAll(BudgetCommands.all());
         all.addAll(RolloutCommands.all());
         all.addAll(CredentialCommands.all());
         all.addAll(KeyCommands.all());

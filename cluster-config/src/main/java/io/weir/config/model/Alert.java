@@ -24,7 +24,9 @@ public record Alert(String name, Condition when, String description, int minRequ
         BUDGET,
         LIMITED,
         UNHEALTHY,
-        EXPIRY
+        EXPIRY,
+        SPEND,
+        TOKENS
     }
 
     /** What the name in a condition refers to. */
@@ -35,7 +37,8 @@ public record Alert(String name, Condition when, String description, int minRequ
         UPSTREAM,
         CONSUMER,
         POLICY,
-        CERTIFICATE
+        CERTIFICATE,
+        MODEL
     }
 
     /** @param value a count, a factor, a percentage or milliseconds */

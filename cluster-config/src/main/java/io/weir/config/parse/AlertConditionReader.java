@@ -83,12 +83,13 @@ final class AlertConditionReader {
                     case LIMITED -> List.of(Scope.POLICY);
                     case UNHEALTHY -> List.of(Scope.UPSTREAM);
                     case EXPIRY -> List.of(Scope.CERTIFICATE);
+                    case SPEND, TOKENS -> List.of(Scope.CONSUMER, Scope.MODEL);
                     default -> List.of(Scope.API, Scope.ROUTE, Scope.UPSTREAM, Scope.CONSUMER);
                 };
         for (Scope scope : possible) {
             boolean named = written.startsWith(EnumNames.of(scope) + ":");
-            // Consumers from tokens are not declared.
-            if (named && scope == Scope.CONSUMER && !subject.isEmpty()) {
+            // Models, and consumers from tokens, are not declared.
+            if (named && (scope == Scope.CONSUMER || scope == Scope.MODEL) && !subject.isEmpty()) {
                 return scope;
             }
             if ((named || !written.contains(":")) && names(scope).anyMatch(subject::equals)) {
@@ -103,13 +104,15 @@ final class AlertConditionReader {
                 "there is no " + kinds + " \"" + written + "\""
                         + Suggestion.didYouMean(
                                 subject, possible.stream().flatMap(this::names).collect(Collectors.toSet())),
-                "a declared name, or * for all");
+                possible.contains(Scope.MODEL)
+                        ? "consumer:NAME, model:NAME, or * for all"
+                        : "a declared name, or * for all");
         return Scope.ALL;
     }
 
     private Stream<String> names(Scope scope) {
         return switch (scope) {
-            case ALL -> Stream.empty();
+            case ALL, MODEL -> Stream.empty();
             case API -> lists.apis.items.stream().map(Api::name);
             case ROUTE ->
                 Stream.concat(
@@ -156,7 +159,7 @@ final class AlertConditionReader {
                                 / 1e6;
                     case ERRORS, CLIENT_ERRORS, UNHEALTHY -> number(text, "%?", "a number, or a percentage up to 100%");
                     case BUDGET -> number(text, "%", "a percentage up to 100%");
-                    case REQUESTS, BURN, LIMITED -> number(text, "", "a number without a unit");
+                    case REQUESTS, BURN, LIMITED, SPEND, TOKENS -> number(text, "", "a number without a unit");
                 };
         return new Alert.Threshold(operator.startsWith(">"), operator.endsWith("="), value, text.endsWith("%"));
     }
@@ -172,7 +175,7 @@ final class AlertConditionReader {
     private Duration window(Signal signal, @Nullable String text) {
         if (text == null) {
             return switch (signal) {
-                case BURN -> Duration.ofHours(1);
+                case BURN, SPEND, TOKENS -> Duration.ofHours(1);
                 case BUDGET -> Duration.ofDays(30);
                 default -> Duration.ofMinutes(1);
             };
@@ -184,7 +187,11 @@ final class AlertConditionReader {
                 "over",
                 text,
                 Duration.ofMinutes(1),
-                signal == Signal.LIMITED ? Duration.ofHours(1) : Duration.ofDays(90));
+                switch (signal) {
+                    case LIMITED -> Duration.ofHours(1);
+                    case SPEND, TOKENS -> Duration.ofDays(1);
+                    default -> Duration.ofDays(90);
+                });
     }
 
     private Duration duration(String part, String text, Duration min, Duration max) {

@@ -276,7 +276,7 @@ public final class MappingReader {
     }
 
     /** @param nested takes the entries that are mappings; null if those are mistakes */
-    void pairs(String field, String expected, PairReader read, @Nullable NestedReader nested) {
+    public void pairs(String field, String expected, PairReader read, @Nullable NestedReader nested) {
         SyntaxNode tree = tree(field);
         if (tree == null) {
             return;
@@ -328,7 +328,7 @@ public final class MappingReader {
         });
     }
 
-    interface NestedReader {
+    public interface NestedReader {
         void read(String key, MappingReader value, ConfigLocation keyPlace);
     }
 

@@ -55,7 +55,8 @@ public final class RateLimitReader {
         return new Policy.RateLimit(name, keys, allowance, lost, plans, cost, shadow);
     }
 
-    static List<RequestKey> keys(MappingReader fields) {
+    /** The field {@code key}. */
+    public static List<RequestKey> keys(MappingReader fields) {
         List<RequestKey> keys = fields.oneOrMore("key", ValueParsers.KEY, ValueParsers::requestKey);
         if (!fields.has("key")
                 || fields.json("key") instanceof SyntaxNode.Sequence list
@@ -145,12 +146,21 @@ public final class RateLimitReader {
 
     private static Policy.Quota quota(MappingReader fields, Policy.Cost cost) {
         long min = cost.tokens();
-        Policy.Quota quota = new Policy.Quota(
+        Policy.Quota quota = period(
+                fields,
                 fields.required(
                         "requests",
                         text -> requests(text, min),
                         "a whole number from " + min + ", of up to 15 digits",
-                        min),
+                        min));
+        fields.end();
+        return quota;
+    }
+
+    /** The fields {@code per} and {@code zone}. */
+    public static Policy.Quota period(MappingReader fields, long requests) {
+        return new Policy.Quota(
+                requests,
                 fields.required(
                         "per",
                         text -> ValueParsers.oneOf(Policy.Quota.Per.values(), EnumNames::of, text),
@@ -158,8 +168,6 @@ public final class RateLimitReader {
                         Policy.Quota.Per.MONTH),
                 fields.value("zone", RateLimitReader::zone, "a time zone such as Europe/Zurich or UTC")
                         .orElse(ZoneOffset.UTC));
-        fields.end();
-        return quota;
     }
 
     private static Optional<Long> requests(String text, long min) {

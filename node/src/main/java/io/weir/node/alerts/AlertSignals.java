@@ -7,6 +7,8 @@ import io.weir.node.errors.ClusterErrors.Denials;
 import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
+import io.weir.node.usage.SpendReports;
+import io.weir.protocol.admin.SpendReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -41,6 +43,7 @@ public final class AlertSignals {
     private record Cached(Figures figures, Instant until) {}
 
     private final ClusterUsage usage;
+    private final SpendReports spending;
     private final BiFunction<String, Duration, CompletionStage<Denials>> limited;
     private final Supplier<List<EndpointHealth>> endpoints;
     private final Supplier<Map<String, Double>> daysLeft;
@@ -49,11 +52,13 @@ public final class AlertSignals {
 
     public AlertSignals(
             ClusterUsage usage,
+            SpendReports spending,
             BiFunction<String, Duration, CompletionStage<Denials>> limited,
             Supplier<List<EndpointHealth>> endpoints,
             Supplier<Map<String, Double>> daysLeft,
             InstantSource clock) {
         this.usage = usage;
+        this.spending = spending;
         this.limited = limited;
         this.endpoints = endpoints;
         this.daysLeft = daysLeft;
@@ -89,9 +94,20 @@ public final class AlertSignals {
                         " times the allowed error rate");
             case BUDGET -> relative(rule, figures -> 100 * (1 - burn(when, figures)), "% of the error budget left");
             case LIMITED -> denied(when, await(limited.apply(when.subject(), when.window())));
+            case SPEND, TOKENS -> spent(when);
             case UNHEALTHY -> unhealthy(when);
             case EXPIRY -> expiry(when);
         };
+    }
+
+    private Reading spent(Condition when) {
+        SpendReport.Row sum = await(spending.since(
+                clock.instant().minus(when.window()),
+                when.scope() == Scope.CONSUMER ? when.subject() : "",
+                when.scope() == Scope.MODEL ? when.subject() : ""));
+        return when.signal() == Alert.Signal.TOKENS
+                ? reading(when, (double) (sum.inputTokens() + sum.outputTokens()), " tokens")
+                : new Reading(when.threshold().isMetBy(Double.parseDouble(sum.cost())), sum.cost() + " spent");
     }
 
     private static Reading denied(Condition when, Denials denials) {

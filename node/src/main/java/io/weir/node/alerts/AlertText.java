@@ -45,6 +45,8 @@ final class AlertText {
             case LIMITED -> above ? "denies requests" : other;
             case UNHEALTHY -> above ? "has unhealthy endpoints" : other;
             case BUDGET -> above ? other : "is using up its error budget";
+            case SPEND -> above ? "spends too much" : other;
+            case TOKENS -> above ? "uses too many tokens" : other;
             case EXPIRY -> above ? other : "expires soon";
         };
     }
@@ -82,7 +84,12 @@ final class AlertText {
                     case ROUTE -> "routes/" + encoded;
                     case API -> "routes?q=" + encoded + "%2F";
                     case UPSTREAM -> "upstreams/" + encoded;
-                    case CONSUMER -> "consumers/" + encoded;
+                    case CONSUMER ->
+                        (when.signal() == Signal.SPEND || when.signal() == Signal.TOKENS
+                                        ? "spending?consumer="
+                                        : "consumers/")
+                                + encoded;
+                    case MODEL -> "spending?model=" + encoded;
                     case POLICY -> "consumers?view=limits&policy=" + encoded;
                     case CERTIFICATE -> "certificates?q=" + encoded;
                     case ALL ->
@@ -91,6 +98,7 @@ final class AlertText {
                             case UNHEALTHY -> "upstreams";
                             case EXPIRY -> "certificates";
                             case P50, P90, P95, P99 -> "usage?sort=p99";
+                            case SPEND, TOKENS -> "spending";
                             case REQUESTS -> "usage";
                             case ERRORS, CLIENT_ERRORS, BURN, BUDGET -> "errors";
                         };

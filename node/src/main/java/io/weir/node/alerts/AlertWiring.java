@@ -22,6 +22,7 @@ import io.weir.node.telemetry.Telemetry;
 import io.weir.node.upgrade.OldAlerts;
 import io.weir.node.upgrade.OldErrorNotes;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,10 +127,14 @@ public final class AlertWiring {
 
     /** Starts the evaluation of alerts. */
     public ClusterAlerts open(
-            ConfigService config, ClusterUsage usage, HealthService health, NodeCertificates certificates) {
+            ConfigService config,
+            ClusterUsage usage,
+            SpendReports spending,
+            HealthService health,
+            NodeCertificates certificates) {
         InstantSource clock = InstantSource.system();
         AlertSignals signals =
-                new AlertSignals(usage, errors::limited, health::endpoints, certificates::daysLeft, clock);
+                new AlertSignals(usage, spending, errors::limited, health::endpoints, certificates::daysLeft, clock);
         ClusterAlerts alerts = new ClusterAlerts(states, calls, () -> rules(config), signals::read, sender, clock);
         states.serve(alerts::candidate);
         Runnable rulesChanged = alerts.start();

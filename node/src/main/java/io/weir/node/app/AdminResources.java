@@ -48,6 +48,8 @@ import io.weir.node.telemetry.LogResource;
 import io.weir.node.tokens.TokenResource;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
+import io.weir.node.usage.SpendReports;
+import io.weir.node.usage.SpendResource;
 import io.weir.node.usage.UsageResource;
 import io.weir.node.versions.TrafficService;
 import io.weir.node.versions.VersionResource;
@@ -126,6 +128,7 @@ public record AdminResources(
                         clock),
                 diagnostics,
                 new UsageResource(usage, names, clock),
+                new SpendResource(services.get(SpendReports.class), clock),
                 new LogResource(calls, recent, names, blocking),
                 new RegistrationResource(registrations, clock),
                 new RolloutResource(rollouts, config, configuration),

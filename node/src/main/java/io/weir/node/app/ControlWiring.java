@@ -56,6 +56,7 @@ import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.Spending;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.status.DiagnosticsResource;
 import io.weir.node.status.NodeFigures;
@@ -64,8 +65,10 @@ import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
 import io.weir.node.upgrade.OldQuotas;
+import io.weir.node.usage.ClusterSpending;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.DailyUsage;
+import io.weir.node.usage.SpendReports;
 import io.weir.node.versions.ClusterTraffic;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.StagingException;
@@ -175,7 +178,10 @@ final class ControlWiring {
         dns.registerMetrics(telemetry);
         usage.registerMetrics(telemetry);
 
+        ClusterSpending spending = new ClusterSpending(system, InstantSource.system());
         NodeServices node = NodeServices.NONE
+                .with(Spending.class, spending)
+                .with(SpendReports.class, spending)
                 .with(Snapshots.class, snapshots)
                 .with(NodeCalls.class, calls)
                 .with(HttpCalls.class, new OutboundCalls())
@@ -186,7 +192,7 @@ final class ControlWiring {
                 .with(SessionService.class, sessions)
                 .with(Caches.class, cache.caches())
                 .with(StoredConsumers.class, consumers)
-                .with(PolicyStates.class, new ClusterPolicyStates(log, limits, InstantSource.system()))
+                .with(PolicyStates.class, new ClusterPolicyStates(system, limits, InstantSource.system()))
                 .awaiting(tokens::caughtUp);
         for (NodeModule module : NodeModule.all()) {
             node = module.start(system, node, telemetry);
@@ -294,7 +300,7 @@ final class ControlWiring {
                 certificates,
                 traffic,
                 alerts.errors(),
-                alerts.open(config, usage, health, keys.certificates()),
+                alerts.open(config, usage, services.get(SpendReports.class), health, keys.certificates()),
                 registrations,
                 ClusterRollouts.start(
                         system, calls, config, rolloutCounters, InstantSource.system(), ClusterRollouts.INTERVAL),

@@ -29,6 +29,7 @@ final class RestorePlan {
             "holds",
             "kubernetes-pods",
             "kubernetes-secrets",
+            "provider-pauses",
             "purges",
             "registrations",
             QuotaRows.GRANTS);

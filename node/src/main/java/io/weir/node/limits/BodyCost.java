@@ -3,7 +3,6 @@ package io.weir.node.limits;
 import io.weir.config.model.Policy;
 import io.weir.node.limits.decide.JsonNumberScanner;
 import io.weir.policy.api.ResponseTranslation;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.MediaType;
@@ -14,17 +13,11 @@ import java.util.stream.Stream;
 
 /** Reads a cost from a JSON response or from the data of its events, and passes each part on at once. */
 final class BodyCost implements ResponseTranslation {
-    private static final byte[] DATA = Octets.ascii("data:");
 
     private final Policy.Cost cost;
     private final JsonNumberScanner scanner;
     private final LongConsumer onCost;
     private boolean events;
-
-    /** How much of {@link #DATA} the line has begun with; -1 in another line. */
-    private int prefix;
-
-    private byte previous;
 
     /** @param onCost gets the whole cost so far, before the client sees the part that states it */
     BodyCost(Policy.Cost cost, LongConsumer onCost) {
@@ -51,7 +44,7 @@ final class BodyCost implements ResponseTranslation {
     public void onData(byte[] data, Response to) {
         for (byte next : data) {
             if (events) {
-                takeInEvents(next);
+                scanner.takeInEvents(next);
             } else {
                 scanner.take(next);
             }
@@ -62,23 +55,6 @@ final class BodyCost implements ResponseTranslation {
         }
         onCost.accept((long) Math.min(Policy.Cost.MAX, Math.ceil(Math.max(sum, scanner.highest(cost.totals())))));
         to.body(data);
-    }
-
-    /** HTML, "Server-sent events": lines end with CR, LF or both, and an empty one ends the event. */
-    private void takeInEvents(byte next) {
-        if (next == '\r' || next == '\n') {
-            if (prefix == DATA.length) {
-                scanner.take(next);
-            } else if (prefix == 0 && !(previous == '\r' && next == '\n')) {
-                scanner.restart();
-            }
-            prefix = 0;
-        } else if (prefix == DATA.length) {
-            scanner.take(next);
-        } else if (prefix >= 0) {
-            prefix = next == DATA[prefix] ? prefix + 1 : -1;
-        }
-        previous = next;
     }
 
     @Override

@@ -1,8 +1,12 @@
 package io.weir.node.limits;
 
+import io.weir.node.state.KeyReader;
+import io.weir.policy.api.FilterContext;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /** Builds the key of a limit from several values. Each is preceded by its length, so that no two combinations are equal. Reusable. */
 public final class CombinedKey {
@@ -13,6 +17,20 @@ public final class CombinedKey {
         CombinedKey key = new CombinedKey();
         parts.forEach(part -> key.add(part, 0, part.length));
         return parts.size() == 1 ? parts.get(0) : Arrays.copyOf(key.array(), key.length());
+    }
+
+    /** The key of a request. Allocates. */
+    public static byte[] of(KeyReader[] keys, FilterContext exchange) {
+        List<byte[]> parts = new ArrayList<>(keys.length);
+        for (KeyReader key : keys) {
+            byte[] array = key.array(exchange);
+            long range = key.range(exchange, array);
+            byte[] sent = range == KeyReader.NONE
+                    ? new byte[0]
+                    : Arrays.copyOfRange(array, KeyReader.start(range), KeyReader.end(range));
+            parts.add(Objects.requireNonNullElse(key.decoded(sent, 0, sent.length), sent));
+        }
+        return of(parts);
     }
 
     public void clear() {

@@ -97,7 +97,8 @@ public final class LimitResource implements AdminExtension {
     }
 
     /** Converts a key entered by an operator to the bytes that requests are counted under. */
-    private static byte[] limitKey(List<RequestKey> keys, String text, List<Consumer> consumers) {
+    /** The key that an operator has written as text. */
+    public static byte[] limitKey(List<RequestKey> keys, String text, List<Consumer> consumers) {
 
         String[] values = split(text, keys);
         if (values.length < keys.size()) {

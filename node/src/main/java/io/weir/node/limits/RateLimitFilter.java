@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -85,16 +84,7 @@ public final class RateLimitFilter implements Filter {
 
     /** The bytes that {@link #onRequest} counts the request under. */
     public byte[] key(FilterContext exchange) {
-        List<byte[]> parts = new ArrayList<>();
-        for (KeyReader key : keys) {
-            byte[] array = key.array(exchange);
-            long range = key.range(exchange, array);
-            byte[] sent = range == KeyReader.NONE
-                    ? new byte[0]
-                    : Arrays.copyOfRange(array, KeyReader.start(range), KeyReader.end(range));
-            parts.add(Objects.requireNonNullElse(key.decoded(sent, 0, sent.length), sent));
-        }
-        return CombinedKey.of(parts);
+        return CombinedKey.of(keys, exchange);
     }
 
     private Outcome admit(FilterContext exchange, byte[] key, int start, int end, LimitStatus status) {

@@ -84,7 +84,7 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
         return Outcome.CONTINUE;
     }
 
-    /** See {@link Routing#errorPage}. */
+    @Override
     public @Nullable ErrorPage page(FilterContext exchange, boolean parsed, Problem problem) {
         List<Page> pages = pages(exchange, problem.status())
                 .filter(page -> page.problems().isEmpty() || page.problems().contains(problem.type()))

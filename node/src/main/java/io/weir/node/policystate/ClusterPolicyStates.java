@@ -3,47 +3,41 @@ package io.weir.node.policystate;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.log.Command;
-import io.weir.node.log.Row;
-import io.weir.node.log.Rows;
-import io.weir.node.log.Table;
+import io.weir.node.policystate.decide.SumKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PolicyStates;
 import io.weir.policy.api.ClusterState;
 import io.weir.protocol.hash.Sha256;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The {@link ClusterState} of policies, on the replicated log and the rate limits. Nothing is sent or stored until it is used. Thread-safe. */
 public final class ClusterPolicyStates implements PolicyStates {
     /** Less than a request waits for a filter. */
     static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    private static final long DAY_MILLIS = 86_400_000;
     private static final Instant LAST = Instant.parse("9999-01-01T00:00:00Z");
     private static final CompletionStage<Boolean> TAKEN = CompletableFuture.completedFuture(true);
     private static final CompletionStage<Boolean> DENIED = CompletableFuture.completedFuture(false);
 
-    private final ClusterLog log;
     private final Limiters limiters;
-    private final InstantSource clock;
-    private final ExpiringValues values;
-    private final AtomicLong sweptDay = new AtomicLong();
 
-    public ClusterPolicyStates(ClusterLog log, Limiters limiters, InstantSource clock) {
-        this.log = log;
+    private final ExpiringValues values;
+    private final ClusterSums sums;
+
+    public ClusterPolicyStates(ActorSystem<?> system, Limiters limiters, InstantSource clock) {
+        ClusterLog log = ClusterLog.get(system);
         this.limiters = limiters;
-        this.clock = clock;
+        sums = new ClusterSums(system, clock);
         values = new ExpiringValues(log, clock);
     }
 
@@ -56,23 +50,7 @@ public final class ClusterPolicyStates implements PolicyStates {
         return time.isAfter(LAST) ? LAST.toEpochMilli() : time.toEpochMilli();
     }
 
-    /** Part of the stored format: one table for the periods that end on one day. It stays for one more. */
-    private String sums(Instant periodEnd) {
-        long today = clock.millis() / DAY_MILLIS;
-        if (sweptDay.getAndSet(today) != today) {
-            log.dropExpired(clock.instant());
-        }
-        return Table.expiring("policy-sums", (millis(periodEnd) / DAY_MILLIS + 2) * DAY_MILLIS / 1000);
-    }
-
-    /** Completes with whether the sum has stayed within the ceiling. */
-    private CompletionStage<Boolean> add(String table, byte[] key, long amount, long ceiling) {
-        Rows claim = Rows.of(table, Rows.Op.CLAIM, List.of(new Row(key, Row.counts(amount, ceiling))));
-        return log.writeRows(Command.of(claim), TIMEOUT)
-                .thenApply(written -> written.orElseThrow().refused().isEmpty());
-    }
-
-    private static void require(boolean holds, String expected) {
+    static void require(boolean holds, String expected) {
         if (!holds) {
             throw new IllegalArgumentException("expected " + expected);
         }
@@ -121,17 +99,24 @@ public final class ClusterPolicyStates implements PolicyStates {
         public CompletionStage<Optional<Reservation>> reserve(
                 String key, long amount, long ceiling, Instant periodEnd) {
             require(amount >= 0 && ceiling >= 0, "an amount and a ceiling of at least 0");
-            String table = sums(periodEnd);
-            byte[] id = id(periodEnd + "\n" + key);
-            AtomicBoolean settled = new AtomicBoolean();
-            Reservation reservation = actual -> {
-                require(actual >= 0, "an amount of at least 0");
-                return settled.getAndSet(true) || actual == amount
-                        ? CompletableFuture.completedFuture(null)
-                        : add(table, id, actual - amount, Long.MAX_VALUE).thenAccept(done -> {});
-            };
-            return add(table, id, amount, ceiling)
-                    .thenApply(fits -> fits ? Optional.of(reservation) : Optional.empty());
+            return sums.reserve(sumKey(key, periodEnd), amount, ceiling);
+        }
+
+        @Override
+        public CompletionStage<Sum> sum(String key, Instant periodEnd) {
+            return sums.sum(sumKey(key, periodEnd));
+        }
+
+        @Override
+        public CompletionStage<Boolean> raise(String key, long amount, Instant periodEnd, String id) {
+            require(amount >= 0, "an amount of at least 0");
+            return sums.raise(
+                    sumKey(key, periodEnd), amount, id(periodEnd + " " + id.length() + ":" + id + "\n" + key));
+        }
+
+        private SumKey sumKey(String key, Instant periodEnd) {
+            ByteBuffer id = ByteBuffer.wrap(id(periodEnd + "\n" + key));
+            return new SumKey(id.getLong(), id.getLong(), millis(periodEnd));
         }
 
         @Override

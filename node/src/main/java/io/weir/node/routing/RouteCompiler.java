@@ -503,7 +503,7 @@ final class RouteCompiler {
                 FilterContext exchange, @Nullable RoutePlan route, boolean parsed, Problem problem) {
             if (route != null) {
                 for (Filter filter : route.filters()) {
-                    if (filter instanceof ErrorPagesFilter pages) {
+                    if (filter instanceof Routing.ErrorPages pages) {
                         return pages.page(exchange, parsed, problem);
                     }
                 }

@@ -155,4 +155,17 @@ public interface CoreContext extends FilterContext {
 
     /** Runs the task on the request's loop when the exchange ends, with any outcome, before it is logged. */
     void onEnd(Runnable task);
+
+    /** An upstream of the request's revision. Only while filters run. */
+    default UpstreamPlan upstreamNamed(String name) {
+        throw new UnsupportedOperationException("there are no upstreams");
+    }
+
+    /** If the upstream fails before its response begins, and {@code failover} agrees, the calling filter and those after it run again. */
+    default void onUpstreamError(Failover failover) {}
+
+    interface Failover {
+        /** @param head the upstream's response with a status from 400; null if there is none */
+        boolean triesAnother(@Nullable ParsedResponse head);
+    }
 }

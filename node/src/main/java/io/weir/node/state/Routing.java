@@ -53,8 +53,12 @@ public interface Routing {
         return Set.of();
     }
 
-    /** Marks the filter that {@link #errorPage} looks for, which a request needs after the filters have run. */
-    interface ErrorPages extends Filter {}
+    /** The filter that {@link #errorPage} looks for, which a request needs after the filters have run. */
+    interface ErrorPages extends Filter {
+        /** See {@link Routing#errorPage}. */
+        @Nullable
+        ErrorPage page(FilterContext exchange, boolean parsed, Problem problem);
+    }
 
     record ErrorPage(String type, byte[] body) {}
 }

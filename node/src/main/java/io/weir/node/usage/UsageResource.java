@@ -129,14 +129,7 @@ public final class UsageResource implements AdminExtension {
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
         LocalDate from = day(call, "from").orElse(today);
         LocalDate to = day(call, "to").orElse(today.plusDays(1));
-        if (!from.isBefore(to)) {
-            throw AdminException.badRequest("from", "The period is empty.", "a date before " + to);
-        }
-        LocalDate kept = today.minusDays(DailyUsage.KEPT_DAYS);
-        if (from.isBefore(kept)) {
-            throw AdminException.badRequest(
-                    "from", "The daily counts of consumers are kept from " + kept + " on.", "a later date");
-        }
+        checkDays(from, to, today);
         return usage.consumers(
                         from,
                         to,
@@ -146,7 +139,18 @@ public final class UsageResource implements AdminExtension {
                 .thenCompose(AdminResponses::ok);
     }
 
-    private static Optional<LocalDate> day(AdminRequest call, String name) {
+    static void checkDays(LocalDate from, LocalDate to, LocalDate today) {
+        if (!from.isBefore(to)) {
+            throw AdminException.badRequest("from", "The period is empty.", "a date before " + to);
+        }
+        LocalDate kept = today.minusDays(DailyUsage.KEPT_DAYS);
+        if (from.isBefore(kept)) {
+            throw AdminException.badRequest(
+                    "from", "The daily counts of consumers are kept from " + kept + " on.", "a later date");
+        }
+    }
+
+    static Optional<LocalDate> day(AdminRequest call, String name) {
         return call.query(name).map(text -> {
             try {
                 return LocalDate.parse(text);
@@ -308,7 +312,7 @@ public final class UsageResource implements AdminExtension {
     }
 
     /** Spreadsheets run text that starts like a formula. Some also split cells at semicolons, whatever the quotes say. */
-    private static String cell(String text) {
+    static String cell(String text) {
         String safe = text.replaceAll("(^|[;\t\r\n])(?=[ \"]*[-=+@])", "$1'");
         return safe.matches("[\\w./:()-]*") ? safe : '"' + safe.replace("\"", "\"\"") + '"';
     }

@@ -27,14 +27,17 @@ import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.status.DiagnosticsTest;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.telemetry.Telemetry;
+import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestConsumers;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.SpendReports;
 import io.weir.node.versions.TrafficService;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.LimitView;
@@ -133,6 +136,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
         AdminResources resources = new AdminResources(
                 NodeServices.NONE
                         .with(NodeCalls.class, logCalls)
+                        .with(PolicyStates.class, FakePorts.localStates())
+                        .with(SpendReports.class, TestUsage.NO_SPENDING)
                         .with(LimitQuery.class, this)
                         .with(RevocationService.class, revocations)
                         .with(ClusterUsage.class, usage)

@@ -30,6 +30,7 @@ import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.RoutesReport;
 import io.weir.protocol.admin.SessionsView;
+import io.weir.protocol.admin.SpendReport;
 import io.weir.protocol.admin.StatusReport;
 import io.weir.protocol.admin.StoredReport;
 import io.weir.protocol.admin.TokensReport;
@@ -103,6 +104,11 @@ class OpenApiTest {
             Map.entry("Upstream", UpstreamsReport.Upstream.class),
             Map.entry("Endpoint", UpstreamsReport.Endpoint.class),
             Map.entry("Drained", UpstreamsReport.Drained.class),
+            Map.entry("Spend", SpendReport.class),
+            Map.entry("SpendRow", SpendReport.Row.class),
+            Map.entry("Budgets", SpendReport.Budgets.class),
+            Map.entry("Budget", SpendReport.Budget.class),
+            Map.entry("TopUp", SpendReport.TopUp.class),
             Map.entry("Usage", UsageReport.class),
             Map.entry("Crash", UsageReport.Crash.class),
             Map.entry("ApiKeys", KeysReport.class),

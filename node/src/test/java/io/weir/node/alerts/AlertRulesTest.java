@@ -98,6 +98,7 @@ class AlertRulesTest {
                 .toList();
         return new AlertSignals(
                         usage,
+                        TestUsage.NO_SPENDING,
                         (policy, window) -> CompletableFuture.completedFuture(
                                 new ClusterErrors.Denials(8, List.of("a", "b", "c", "d"))),
                         () -> endpoints,

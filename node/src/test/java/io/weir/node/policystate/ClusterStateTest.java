@@ -7,12 +7,18 @@ import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.state.PolicyStates;
+import io.weir.node.state.Spending;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.usage.ClusterSpending;
+import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.LocalState;
+import io.weir.protocol.admin.SpendReport;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,8 +50,7 @@ class ClusterStateTest {
         cluster = InProcessCluster.of(
                 3,
                 folder,
-                system -> nodes.add(
-                        new ClusterPolicyStates(ClusterLog.get(system), ClusterLimits.start(system), () -> now)));
+                system -> nodes.add(new ClusterPolicyStates(system, ClusterLimits.start(system), () -> now)));
         IntStream.range(0, 3)
                 .forEach(node -> result(ClusterLog.get(cluster.system(node)).whenCaughtUp()));
     }
@@ -121,6 +126,49 @@ class ClusterStateTest {
         assertThat(result(states.get(2).reserve("k", 105, 105, end.plusSeconds(1))))
                 .as("another period")
                 .isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCeilingIsRaisedOnceForEachId(boolean real) {
+        List<ClusterState> states = states(real, "prepaid");
+        assertThat(result(states.get(0).reserve("k", 30, 0, Instant.MAX))).isEmpty();
+
+        assertThat(atOnce(node -> states.get(node).raise("k", 50, Instant.MAX, "payment")))
+                .containsOnlyOnce(true);
+        result(result(states.get(0).reserve("k", 30, 0, Instant.MAX))
+                .orElseThrow()
+                .settle(25));
+
+        assertThat(result(states.get(1).sum("k", Instant.MAX))).isEqualTo(new ClusterState.Sum(25, 25, 50));
+        assertThat(result(states.get(2).reserve("k", 26, 0, Instant.MAX))).isEmpty();
+    }
+
+    @Test
+    void spendingOfAllNodesIsSummedByConsumerModelAndMinute() {
+        Instant start = now;
+        List<ClusterSpending> all = IntStream.range(0, 2)
+                .mapToObj(node -> new ClusterSpending(cluster.system(node), () -> start))
+                .toList();
+        all.get(0).add("acme", "large", new Spending.Spend(1, 10, 4, 5, 1_500_000, 0));
+        all.get(1).add("acme", "small", new Spending.Spend(1, 1, 0, 1, 7, 1));
+        all.get(1).add("acme-2", "large", new Spending.Spend(1, 2, 0, 2, 250_000, 0));
+        LocalDate day = LocalDate.ofInstant(start, ZoneOffset.UTC);
+        SpendReports.Query byModel =
+                new SpendReports.Query(day, day.plusDays(1), false, true, Optional.empty(), Optional.empty(), "", 1);
+
+        Await.until(
+                () -> "three requests",
+                () -> result(all.get(0).report(byModel)).total().requests() == 3);
+
+        assertThat(result(all.get(0).report(byModel)).rows())
+                .containsExactly(new SpendReport.Row("", "large", 2, 12, 4, 7, "1.75", 0));
+        assertThat(result(all.get(0).since(start.minusSeconds(86_400), "acme", ""))
+                        .cost())
+                .isEqualTo("1.500007");
+        assertThat(result(all.get(0).since(start, "", "small")).unknown()).isEqualTo(1);
+        assertThat(result(all.get(0).since(start.plusSeconds(60), "", "")).requests())
+                .isZero();
     }
 
     @ParameterizedTest

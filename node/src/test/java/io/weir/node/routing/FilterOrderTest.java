@@ -26,6 +26,8 @@ class FilterOrderTest {
             upstreams: [{ name: u, endpoints: ["127.0.0.1:1"], sticky: { learned: "header:X-S" } }]
             policies:
               - { name: security-headers, security-headers: {} }
+              - { name: budget, budget: { key: route, balance: 1, prices: { m: { input: 1, output: 1 } } } }
+              - { name: models, models: { routes: [{ model: m, to: u }] } }
               - { name: fault, fault: { abort: 503 } }
               - { name: compress, compress: {} }
               - { name: add-headers, add-headers: { response: { X-A: b } } }
@@ -111,11 +113,11 @@ class FilterOrderTest {
 
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
-                        "RequestIdFilter ErrorPagesFilter AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
+                        "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter ExtAuthzFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
-                                + " FaultFilter StickyFilter");
+                                + " FaultFilter ModelsFilter BudgetFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
                 .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");

@@ -4,9 +4,11 @@ import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.SessionRevoker;
 import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.budget.BudgetCounters;
 import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.HostResolver;
+import io.weir.node.models.ProviderPauses;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.SessionService;
@@ -21,6 +23,7 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
+import io.weir.node.state.Spending;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.testkit.LocalState;
@@ -116,6 +119,9 @@ public final class FakePorts {
                 Runnable::run,
                 NodeServices.NONE
                         .with(PolicyStates.class, localStates())
+                        .with(Spending.class, Spending.NONE)
+                        .with(BudgetCounters.class, new BudgetCounters(Spending.NONE))
+                        .with(ProviderPauses.class, new ProviderPauses(InstantSource.system()))
                         .with(Limiters.class, limiters)
                         .with(SessionService.class, NO_SESSIONS)
                         .with(Revocations.class, Revocations.NONE)
@@ -182,7 +188,7 @@ public final class FakePorts {
         }
     }
 
-    private static PolicyStates localStates() {
+    public static PolicyStates localStates() {
         Map<String, LocalState> states = new ConcurrentHashMap<>();
         return policy -> states.computeIfAbsent(policy.name(), name -> new LocalState(InstantSource.system()));
     }

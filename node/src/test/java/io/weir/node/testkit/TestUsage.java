@@ -5,13 +5,20 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.ConsumerPlan;
+import io.weir.protocol.admin.Money;
+import io.weir.protocol.admin.SpendReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Ended requests for the usage counters. */
@@ -59,4 +66,19 @@ public final class TestUsage {
         exchange.bytesOut = 100;
         return exchange;
     }
+
+    public static final SpendReports NO_SPENDING = new SpendReports() {
+        private final SpendReport.Row none = new SpendReport.Row("", "", 0, 0, 0, 0, Money.text(0), 0);
+
+        @Override
+        public CompletionStage<SpendReport> report(Query query) {
+            return CompletableFuture.completedFuture(
+                    new SpendReport(query.from().toString(), query.to().toString(), none, List.of(), 0));
+        }
+
+        @Override
+        public CompletionStage<SpendReport.Row> since(Instant start, String consumer, String model) {
+            return CompletableFuture.completedFuture(none);
+        }
+    };
 }

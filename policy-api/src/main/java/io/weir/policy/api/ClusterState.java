@@ -20,12 +20,23 @@ public interface ClusterState {
     Limit limit(double perSecond, long burst);
 
     /**
-     * Adds an amount to the sum of a key, unless that would then exceed the ceiling.
+     * Adds an amount to the sum of a key, unless that would then exceed the ceiling. Usually complete at once, because each node takes
+     * credit in advance. The credit of all nodes, at most 1 % of the ceiling, counts as reserved.
      *
      * @param periodEnd identifies the sum together with the key. The sum is deleted some time afterwards
      * @return empty if the amount does not fit
      */
     CompletionStage<Optional<Reservation>> reserve(String key, long amount, long ceiling, Instant periodEnd);
+
+    /** The state of a sum. Settlements can be half a second behind. */
+    CompletionStage<Sum> sum(String key, Instant periodEnd);
+
+    /**
+     * Adds to every ceiling of one sum.
+     *
+     * @return false if that was done with this id before; then nothing changes
+     */
+    CompletionStage<Boolean> raise(String key, long amount, Instant periodEnd, String id);
 
     /** Gives the key an empty value until that time, unless it has a value. Of concurrent calls on all nodes, at most one gets true; the others change nothing. */
     CompletionStage<Boolean> claim(String key, Instant until);
@@ -43,9 +54,15 @@ public interface ClusterState {
         CompletionStage<Boolean> take(String key);
     }
 
+    /**
+     * @param taken what counts against the ceiling: all that is settled or reserved
+     * @param added by {@link #raise}
+     */
+    record Sum(long taken, long settled, long added) {}
+
     /** It counts in full unless it is settled. */
     interface Reservation {
-        /** Replaces the reserved amount, even if the sum then exceeds the ceiling. Only the first call counts. */
+        /** Replaces the reserved amount, even if the sum then exceeds the ceiling. Only the first call counts. A crash soon afterwards may leave the reserved amount. */
         CompletionStage<Void> settle(long amount);
     }
 }

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /**
  * A backend that includes its name in responses. The last path segment selects the behaviour: {@code healthz}; {@code
- * slow?ms=N} responds after N milliseconds; {@code fail} returns 500; {@code echo} returns the request body; anything
+ * slow?ms=N} responds after N milliseconds; {@code fail} returns 500; {@code echo} returns the request body; {@code completions} responds as a model API; anything
  * else describes the request as JSON.
  */
 public final class DemoBackend implements AutoCloseable {
@@ -86,10 +87,20 @@ public final class DemoBackend implements AutoCloseable {
             } else if (last.equals("fail")) {
                 status = 500;
             }
-            send(exchange, status, json.writeValueAsBytes(describe(exchange)));
+            send(
+                    exchange,
+                    status,
+                    json.writeValueAsBytes(last.equals("completions") ? completion() : describe(exchange)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private Map<String, Object> completion() {
+        Map<String, Object> message = Map.of("role", "assistant", "content", "Hello from " + name + ".");
+        return Map.of(
+                "choices", List.of(Map.of("index", 0, "message", message, "finish_reason", "stop")),
+                "usage", Map.of("prompt_tokens", 20, "completion_tokens", 995, "total_tokens", 1015));
     }
 
     private Map<String, Object> describe(HttpExchange exchange) {

@@ -510,11 +510,36 @@ public final class Exchange {
             reply(redirect.status(), "", NOTHING);
         } else if (admit()) {
 
-            if (context.identity != null && !progress.background) {
+            if (context.identity != null && !progress.background && credentialLifetime == null) {
                 traffic.identified().enter(this, context.identity.lifetime());
             }
             forwarding.start();
         }
+    }
+
+    int currentFilter() {
+        return progress.nextFilter - 1;
+    }
+
+    /** Runs the last filters again, for another upstream. The forwarder has left the first. */
+    void failOver() {
+        context.leaveUpstream();
+        forwarding.clear();
+        record.retries++;
+        progress.admitted = false;
+        progress.nextFilter = context.failoverFilter;
+        continueWith(this::runFilters);
+    }
+
+    /** Whether the problem is one of the upstream, and another is to be tried. */
+    private boolean failsOver(Problem problem) {
+        return context.failover != null
+                && progress.admitted
+                && phase != Phase.AWAIT
+                && problem.status() > 501
+                && !problem.equals(DataPlaneProblems.TOTAL_TIMEOUT)
+                && !problem.equals(DataPlaneProblems.LOW_MEMORY)
+                && context.failover.triesAnother(null);
     }
 
     /** Keeps only what forwarding needs. A stream may outlast many revisions, and each may fill much of the heap. */
@@ -547,6 +572,10 @@ public final class Exchange {
     }
 
     void respondWithProblem(Problem problem) {
+        if (failsOver(problem)) {
+            failOver();
+            return;
+        }
         WatchedResponse watch = response.watched;
         if (watch != null && problem.status() >= 500 && watch.problem(problem.status(), context)) {
             replyServed();

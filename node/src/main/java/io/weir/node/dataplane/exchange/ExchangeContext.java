@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,6 +62,14 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     Consumer<ParsedResponse> headListener;
 
     int timesSent;
+
+    @Nullable
+    Failover failover;
+
+    /** Where a failover goes on: the filter, and the length of the added response headers. */
+    int failoverFilter;
+
+    int failoverHeaders;
     long extraWaitNanos;
     long tunnelIdleNanos;
     long tunnelLifetimeNanos;
@@ -72,6 +81,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     private @Nullable String stuckTo;
     private final List<Object> attachments = new ArrayList<>(0);
     private @Nullable Runnable atEnd;
+    private int timesSentElsewhere;
     private boolean once;
     private @Nullable Future<?> delay;
 
@@ -89,6 +99,8 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         headListener = null;
         target = null;
         stuckTo = null;
+        failover = null;
+        timesSentElsewhere = 0;
         timesSent = 0;
         once = false;
         extraWaitNanos = 0;
@@ -118,6 +130,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         cancelDelay();
         end();
         attachments.clear();
+        failover = null;
     }
 
     @Override
@@ -153,7 +166,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     /** Whether another attempt could be the second that a backend gets, although that is forbidden. */
     boolean isSpent() {
-        return once && timesSent > 0;
+        return once && timesSent > timesSentElsewhere;
     }
 
     @Override
@@ -458,5 +471,26 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     public void mapLocations(@Nullable LocationRewriter rewriter) {
         exchange.response.ownRelocation = rewriter;
         exchange.response.hasOwnRelocation = true;
+    }
+
+    @Override
+    public UpstreamPlan upstreamNamed(String name) {
+        return Objects.requireNonNull(exchange.snapshot.upstreams().get(name));
+    }
+
+    @Override
+    public void onUpstreamError(Failover next) {
+        failover = next;
+        failoverFilter = exchange.currentFilter();
+        failoverHeaders = exchange.response.extraLength();
+    }
+
+    /** Forgets what was decided for the upstream that has failed. */
+    void leaveUpstream() {
+        failover = null;
+        denied = null;
+        stuckTo = null;
+        timesSentElsewhere = timesSent;
+        exchange.response.startOver(failoverHeaders);
     }
 }

@@ -144,7 +144,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (exchange.preparedRoute().mirrors.length > 0) {
             upload.copyTo(RequestCopies.draw(exchange, traffic));
         }
-        if (exchange.response.watched == null) { // an observer may repeat the request
+        if (exchange.response.watched == null && exchange.context.failover == null) { // these may repeat the request
             exchange.releaseRevision();
         }
         attempt();
@@ -516,6 +516,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             retry();
             return;
         }
+        if (exchange.context.failover != null && head.status() >= 400 && exchange.context.failover.triesAnother(head)) {
+            replaced(head.status(), ended);
+            exchange.failOver();
+            return;
+        }
         if (exchange.context.headListener != null) {
             exchange.context.headListener.accept(head);
         }
@@ -525,6 +530,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         }
         if (watch != null && watch.head(head, framing, exchange.context)) {
             replaced(head.status(), ended);
+            exchange.replyServed();
             return;
         }
         eventStream = !ended && EventStream.is(head);
@@ -532,7 +538,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             endBefore = exchange.call.deadline();
         }
         exchange.enter(Phase.RESPOND);
-        if (watch != null && !watch.wantsRest()) {
+        if (watch == null ? exchange.context.failover != null : !watch.wantsRest()) {
+            exchange.context.failover = null;
             exchange.releaseRevision();
         }
         answered();
@@ -571,7 +578,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         };
     }
 
-    /** A stored response is sent in place of this one. */
+    /** Another response is sent in place of this one. */
     private void replaced(int status, boolean ended) {
         if (!ended) {
             abandonConnection();
@@ -579,7 +586,6 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         connection = null;
         responded(status);
         leave();
-        exchange.replyServed();
     }
 
     /** The attempt counts as a success, and the tunnel no longer counts toward the retry budget. */

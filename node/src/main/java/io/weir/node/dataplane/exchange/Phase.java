@@ -17,7 +17,8 @@ enum Phase {
     boolean mayFollow(Phase before) {
         return switch (this) {
             case READ_HEAD -> before == DONE;
-            case DECIDE -> before == READ_HEAD || before == DECIDE || before == AWAIT;
+            // From CONNECT and FORWARD only in a failover.
+            case DECIDE -> before.compareTo(FORWARD) <= 0;
             case AWAIT -> before == DECIDE;
             case CONNECT -> before == DECIDE || before == CONNECT || before == FORWARD;
             case FORWARD -> before == CONNECT;

@@ -117,6 +117,13 @@ final class ResponseChanges implements ClientResponse {
         return hasOwnRelocation ? ownRelocation : exchange.preparedRoute().relocation;
     }
 
+    /** For a failover: forgets the added headers from that length on, and meters again. */
+    void startOver(int length) {
+        extraLength = length;
+        sessionCookie = null;
+        metered = meters > 0;
+    }
+
     byte[] extraLines() {
         return extra;
     }

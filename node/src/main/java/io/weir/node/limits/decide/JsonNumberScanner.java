@@ -1,6 +1,7 @@
 package io.weir.node.limits.decide;
 
 import io.weir.config.json.JsonPointer;
+import io.weir.protocol.http.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * top is a text too, unless a pointer names it.
  */
 public final class JsonNumberScanner {
+    private static final byte[] DATA = Octets.ascii("data:");
     private static final int MAX_NUMBER = 40;
     private static final int MAX_NAME = 800;
 
@@ -56,6 +58,11 @@ public final class JsonNumberScanner {
     private boolean inString;
     private boolean escaped;
 
+    /** How much of {@link #DATA} the line has begun with; -1 in another line. */
+    private int prefix;
+
+    private byte previous;
+
     public JsonNumberScanner(Collection<String> pointers) {
         for (String pointer : pointers) {
             Place place = root;
@@ -86,6 +93,26 @@ public final class JsonNumberScanner {
         escaped = false;
         expectsName = false;
         number.setLength(0);
+    }
+
+    /**
+     * Reads the data of server-sent events. Their lines end with CR, LF or both, and an empty one ends the event.
+     *
+     * @return whether this byte has ended an event
+     */
+    public boolean takeInEvents(byte b) {
+        boolean endsLine = b == '\r' || b == '\n';
+        boolean endsEvent = endsLine && prefix == 0 && !(previous == '\r' && b == '\n');
+        if (prefix == DATA.length) {
+            take(b);
+        } else if (endsEvent) {
+            restart();
+        } else if (prefix >= 0) {
+            prefix = b == DATA[prefix] ? prefix + 1 : -1;
+        }
+        prefix = endsLine ? 0 : prefix;
+        previous = b;
+        return endsEvent;
     }
 
     public void take(byte b) {

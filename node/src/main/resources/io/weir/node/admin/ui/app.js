@@ -14,12 +14,13 @@ import nodes from './pages/nodes.js';
 import overview from './pages/overview.js';
 import requests from './pages/requests.js';
 import routes from './pages/routes.js';
+import spending from './pages/spending.js';
 import upstreams from './pages/upstreams.js';
 import usage from './pages/usage.js';
 
 // A page is { path, title, icon, View, Detail }. Both get { id, query, status, user }; Detail is for addresses with an id.
 const SECTIONS = {
-  Monitor: [overview, alerts, errors, requests, usage],
+  Monitor: [overview, alerts, errors, requests, usage, spending],
   Traffic: [routes, upstreams, consumers],
   Operate: [configuration, history, certificates, nodes, audit],
 };

@@ -5,9 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,7 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** The state of a policy in memory, for tests. */
 public final class LocalState implements ClusterState {
     private final InstantSource clock;
-    private final Map<List<Object>, Long> sums = new HashMap<>();
+    private final Map<List<Object>, Sum> sums = new HashMap<>();
+    private final Set<List<Object>> raises = new HashSet<>();
     private final Map<String, Value> values = new HashMap<>();
 
     private record Value(String text, Instant until) {}
@@ -44,18 +47,37 @@ public final class LocalState implements ClusterState {
     public synchronized CompletionStage<Optional<Reservation>> reserve(
             String key, long amount, long ceiling, Instant periodEnd) {
         List<Object> sum = List.of(key, periodEnd);
-        if (amount > ceiling - sums.getOrDefault(sum, 0L)) {
+        Sum before = add(sum, 0, 0, 0);
+        if (amount - before.added() > ceiling - before.taken()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        add(sum, amount);
+        add(sum, amount, 0, 0);
         AtomicBoolean settled = new AtomicBoolean();
-        return CompletableFuture.completedFuture(
-                Optional.of(actual -> add(sum, settled.getAndSet(true) ? 0 : actual - amount)));
+        return CompletableFuture.completedFuture(Optional.of(actual -> {
+            if (!settled.getAndSet(true)) {
+                add(sum, actual - amount, actual, 0);
+            }
+            return CompletableFuture.completedFuture(null);
+        }));
     }
 
-    private synchronized CompletionStage<Void> add(List<Object> sum, long amount) {
-        sums.merge(sum, amount, Long::sum);
-        return CompletableFuture.completedFuture(null);
+    @Override
+    public CompletionStage<Sum> sum(String key, Instant periodEnd) {
+        return CompletableFuture.completedFuture(add(List.of(key, periodEnd), 0, 0, 0));
+    }
+
+    @Override
+    public synchronized CompletionStage<Boolean> raise(String key, long amount, Instant periodEnd, String id) {
+        boolean first = raises.add(List.of(key, periodEnd, id));
+        add(List.of(key, periodEnd), 0, 0, first ? amount : 0);
+        return CompletableFuture.completedFuture(first);
+    }
+
+    private synchronized Sum add(List<Object> sum, long taken, long settled, long added) {
+        Sum before = sums.getOrDefault(sum, new Sum(0, 0, 0));
+        Sum after = new Sum(before.taken() + taken, before.settled() + settled, before.added() + added);
+        sums.put(sum, after);
+        return after;
     }
 
     @Override

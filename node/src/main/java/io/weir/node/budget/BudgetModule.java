@@ -1,0 +1,85 @@
+package io.weir.node.budget;
+
+import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.NodeModule;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.models.ModelErrors;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
+import io.weir.node.state.Spending;
+import io.weir.node.support.Metrics;
+import io.weir.policy.api.Stage;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The policy {@code budget}. */
+public final class BudgetModule implements NodeModule {
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                        "budget",
+                        BudgetPolicy.class,
+                        "a mapping such as { key: consumer, amount: 50, per: month, prices: { my-model: { input: 2.50, output: 10 } } }",
+                        BudgetReader::read,
+                        Rule.GUARDS,
+                        Rule.NEEDS_UPSTREAM,
+                        Rule.NOT_WITH_GRPC)
+                .needsConsumer(policy -> policy.keys().stream().anyMatch(RequestKey::requiresConsumer))
+                .checkRoutes(BudgetModule::check));
+    }
+
+    private static void check(BudgetPolicy policy, PolicyKind.RouteCheck route) {
+        if (terms(policy, route.policies()).isEmpty()) {
+            route.mistake(
+                    "the budget \"" + policy.name() + "\" has no prices",
+                    "prices or tools in this budget, or in another of the route");
+        }
+    }
+
+    /** The policy itself if it has prices, or else the first budget of the route that has some. */
+    private static Optional<BudgetPolicy> terms(BudgetPolicy policy, List<? extends Policy> ofRoute) {
+        return Stream.concat(
+                        Stream.of(policy),
+                        ofRoute.stream().filter(BudgetPolicy.class::isInstance).map(BudgetPolicy.class::cast))
+                .filter(BudgetPolicy::hasPrices)
+                .findFirst();
+    }
+
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        filters.optional(Stage.ERROR_PAGES, route -> gateway.policies(route.policies(), BudgetPolicy.class).stream()
+                .filter(policy -> !policy.prices().isEmpty())
+                .findAny()
+                .map(any -> ModelErrors.INSTANCE));
+        filters.withRoute(
+                Stage.BUDGET,
+                BudgetPolicy.class,
+                (policy, route) -> new BudgetFilter(
+                        policy,
+                        terms(policy, gateway.policies(route.policies(), BudgetPolicy.class))
+                                .orElse(policy),
+                        route.key(),
+                        gateway));
+    }
+
+    @Override
+    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
+        BudgetCounters counters = new BudgetCounters(node.get(Spending.class));
+        counters.registerMetrics(metrics);
+        return node.with(BudgetCounters.class, counters);
+    }
+
+    @Override
+    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
+        Budgets budgets = new Budgets(node.get(PolicyStates.class), InstantSource.system());
+        return List.of(new BudgetResource(config, budgets, node.get(StoredConsumers.class)));
+    }
+}

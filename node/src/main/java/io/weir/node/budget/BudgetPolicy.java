@@ -1,0 +1,45 @@
+package io.weir.node.budget;
+
+import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
+import io.weir.node.models.ByName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The policy {@code budget}. Amounts are in millionths.
+ *
+ * @param period its number of requests is not used. Empty for a prepaid balance
+ * @param tools the price of one call of an MCP tool
+ * @param allowed what may be used although its cost has no bound; {@code *} for all
+ */
+public record BudgetPolicy(
+        String name,
+        List<RequestKey> keys,
+        long amount,
+        Optional<Policy.Quota> period,
+        Map<String, Long> plans,
+        ByName<Price> prices,
+        ByName<Long> tools,
+        Set<String> allowed,
+        int maxBody)
+        implements Policy {
+    long amountOf(String plan) {
+        return plans.getOrDefault(plan, amount);
+    }
+
+    Instant periodEnd(Instant now) {
+        return period.isPresent() ? period.get().periodEnd(now) : Instant.MAX;
+    }
+
+    boolean hasPrices() {
+        return !prices.isEmpty() || !tools.isEmpty();
+    }
+
+    boolean allows(String feature) {
+        return allowed.contains("*") || allowed.contains(feature);
+    }
+}

@@ -1,0 +1,68 @@
+package io.weir.node.models;
+
+import io.weir.config.model.Policy;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.SyntaxNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The policy {@code models}: the providers of each model, in the order in which they are tried. */
+public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBody) implements Policy {
+    private static final String ROUTE = "a mapping such as { model: gpt-*, to: openai }";
+    private static final String PROVIDER = "a mapping such as { upstream: openai, model: gpt-5 }";
+    private static final int MAX_PROVIDERS = 8;
+
+    /**
+     * @param model its name at this provider; empty for the client's
+     * @param basePath replaces the path before the operation; empty to keep it
+     */
+    public record Provider(String upstream, Optional<String> model, Optional<String> basePath) {}
+
+    static ModelsPolicy read(String name, MappingReader fields) {
+        Map<String, List<Provider>> routes = new HashMap<>();
+        fields.items("routes", ROUTE, (item, at) -> {
+            MappingReader route = fields.item(item, at, ROUTE);
+            String model = route.required("model", ByName::pattern, ByName.EXPECTED, "");
+            if (routes.put(model, providers(route)) != null) {
+                route.mistake("model", "appears twice", "each model once");
+            }
+            route.end();
+            return model;
+        });
+        if (!fields.has("routes") || fields.isEmptyList("routes")) {
+            fields.missing("routes", "a list, each item " + ROUTE);
+        }
+        ModelsPolicy policy = new ModelsPolicy(name, new ByName<>(routes), ModelBodies.maxBytes(fields));
+        fields.end();
+        return policy;
+    }
+
+    private static List<Provider> providers(MappingReader route) {
+        if (!(route.json("to") instanceof SyntaxNode.Sequence)) {
+            return List.of(new Provider(route.upstream("to"), Optional.empty(), Optional.empty()));
+        }
+        List<Provider> providers = route.items("to", PROVIDER, (item, at) -> provider(route.item(item, at, PROVIDER)));
+        if (providers.isEmpty() || providers.size() > MAX_PROVIDERS) {
+            route.mistake("to", "has " + providers.size() + " providers", "1 to " + MAX_PROVIDERS);
+        }
+        return providers;
+    }
+
+    private static Provider provider(MappingReader fields) {
+        Provider provider = new Provider(
+                fields.upstream("upstream"),
+                fields.value(
+                        "model",
+                        text -> ByName.pattern(text).filter(model -> !model.endsWith("*")),
+                        "the name of one model"),
+                fields.value(
+                        "base-path",
+                        text -> Optional.of(text.replaceFirst("/$", ""))
+                                .filter(path -> path.matches("(/[\\w:@-][\\w.:@-]*)*")),
+                        "a path such as /openai/v1"));
+        fields.end();
+        return provider;
+    }
+}

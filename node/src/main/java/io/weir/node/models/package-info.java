@@ -1,0 +1,5 @@
+/** The request formats of model APIs, and the policy {@code models}, which chooses their providers. */
+@NullMarked
+package io.weir.node.models;
+
+import org.jspecify.annotations.NullMarked;

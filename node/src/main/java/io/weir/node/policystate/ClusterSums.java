@@ -1,0 +1,225 @@
+package io.weir.node.policystate;
+
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.log.Rows;
+import io.weir.node.log.Table;
+import io.weir.node.policystate.decide.SumKey;
+import io.weir.node.policystate.decide.SumLedger;
+import io.weir.node.support.OnDemandTask;
+import io.weir.policy.api.ClusterState;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+
+/** Runs the {@link SumLedger} on the replicated log, in one actor. Nothing is sent or stored until a sum is used. Thread-safe. */
+final class ClusterSums {
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final long DAY_MILLIS = 86_400_000;
+    private static final long STOP_SECONDS = 3;
+    private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final ActorSystem<?> system;
+    private final ClusterLog log;
+    private final InstantSource clock;
+    private final SumLedger ledger = new SumLedger();
+    private final ActorRef<Runnable> actor;
+    private final OnDemandTask ticks;
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+    private boolean stopping;
+    private long sweptDay;
+
+    ClusterSums(ActorSystem<?> system, InstantSource clock) {
+        this.system = system;
+        this.clock = clock;
+        log = ClusterLog.get(system);
+        actor = SystemActors.tasks(system, "weir-sums", Props.empty());
+        ticks = Periodic.onDemand(system, "policy-sums", TICK, () -> {
+            actor.tell(this::tick);
+            return false;
+        });
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-sums-return", this::stop);
+    }
+
+    CompletionStage<Optional<ClusterState.Reservation>> reserve(SumKey key, long amount, long ceiling) {
+        if (ledger.tryReserve(key, amount, ceiling, System.nanoTime())) {
+            if (ledger.hasChanges()) {
+                wake();
+            }
+            return CompletableFuture.completedFuture(Optional.of(reservation(key, amount)));
+        }
+        CompletableFuture<Optional<ClusterState.Reservation>> result = new CompletableFuture<>();
+        actor.tell(() -> {
+            ledger.reserve(key, amount, ceiling, System.nanoTime(), decision -> {
+                switch (decision) {
+                    case RESERVED -> result.complete(Optional.of(reservation(key, amount)));
+                    case DENIED -> result.complete(Optional.empty());
+                    case UNKNOWN -> result.completeExceptionally(notStored());
+                }
+            });
+            wake();
+        });
+        return result;
+    }
+
+    private static NotReplicatedException notStored() {
+        return new NotReplicatedException("the sum", "no majority has replied");
+    }
+
+    private ClusterState.Reservation reservation(SumKey key, long reserved) {
+        AtomicBoolean settled = new AtomicBoolean();
+        return amount -> {
+            ClusterPolicyStates.require(amount >= 0, "an amount of at least 0");
+            if (settled.getAndSet(true)) {
+                return DONE;
+            }
+            if (ledger.trySettle(key, reserved, amount)) {
+                ticks.wake();
+                return DONE;
+            }
+            CompletableFuture<Boolean> stored = new CompletableFuture<>();
+            actor.tell(() -> {
+                ledger.settle(key, reserved, amount, stored::complete);
+                wake();
+            });
+            return stored.thenCompose(yes -> yes ? DONE : CompletableFuture.failedFuture(notStored()));
+        };
+    }
+
+    CompletionStage<ClusterState.Sum> sum(SumKey key) {
+        Optional<ClusterState.Sum> known = ledger.justDenied(key, System.nanoTime());
+        return known.isPresent() ? CompletableFuture.completedFuture(known.get()) : read(key);
+    }
+
+    private CompletionStage<ClusterState.Sum> read(SumKey key) {
+        return log.get(
+                        table(key),
+                        Stream.of(SumLedger.Count.values())
+                                .map(count -> row(key, count))
+                                .toList())
+                .thenApply(found -> found.rows().stream()
+                        .mapToLong(row -> Row.count(row.value()))
+                        .toArray())
+                .thenApply(counts -> new ClusterState.Sum(counts[0], counts[1], counts[2]));
+    }
+
+    /** @param once a row that marks this addition */
+    CompletionStage<Boolean> raise(SumKey key, long amount, byte[] once) {
+        String table = table(key);
+        Command command = Command.of(
+                Rows.of(table, Rows.Op.EXPECT, List.of(new Row(once, Row.NONE))),
+                Rows.add(
+                        table,
+                        List.of(
+                                new Row(once, Row.counts(1)),
+                                new Row(row(key, SumLedger.Count.ADDED), Row.counts(amount))),
+                        1,
+                        1));
+        return log.writeRows(command, ClusterPolicyStates.TIMEOUT).thenApply(Optional::isPresent);
+    }
+
+    /** Part of the stored format: one table for the periods that end on one day. It stays for one more. */
+    private static String table(SumKey key) {
+        return Table.expiring("policy-sums", (key.endMillis() / DAY_MILLIS + 2) * DAY_MILLIS / 1000);
+    }
+
+    /** Part of the stored format. */
+    private static byte[] row(SumKey key, SumLedger.Count count) {
+        boolean plain = count == SumLedger.Count.TAKEN;
+        ByteBuffer row = ByteBuffer.allocate(2 * Long.BYTES + (plain ? 0 : 1))
+                .putLong(key.high())
+                .putLong(key.low());
+        return (plain ? row : row.put((byte) (count == SumLedger.Count.SETTLED ? 's' : 'a'))).array();
+    }
+
+    private CompletionStage<Done> stop() {
+        actor.tell(() -> {
+            stopping = true;
+            ledger.stop();
+            advance();
+        });
+        return stopped.completeOnTimeout(Done.getInstance(), STOP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Any thread. Requests that arrive together share a write. */
+    private void wake() {
+        if (!woken.get() && !woken.getAndSet(true)) {
+            actor.tell(() -> {
+                woken.set(false);
+                advance();
+            });
+        }
+    }
+
+    private void tick() {
+        ledger.tick(System.nanoTime(), !Members.of(system).isIsolated());
+        advance();
+    }
+
+    private void advance() {
+        Members members = Members.of(system);
+        if (!members.isIsolated()) {
+            ledger.next(members.count(), System.nanoTime()).ifPresent(this::write);
+        }
+        if (stopping && ledger.isSettled()) {
+            stopped.complete(Done.getInstance());
+        } else if (!ledger.isIdle()) {
+            ticks.wake();
+        }
+    }
+
+    /** The log repeats a command without applying it twice, for as long as its caller waits. */
+    private void write(SumLedger.Write write) {
+        long today = clock.millis() / DAY_MILLIS;
+        if (sweptDay != today) {
+            sweptDay = today;
+            log.dropExpired(clock.instant());
+        }
+        log.writeRows(command(write.claims()), ClusterLog.PATIENCE)
+                .whenComplete((result, failure) -> actor.tell(() -> {
+                    if (failure == null && result.isPresent()) {
+                        ledger.onWritten(result.get().refused(), result.get().counts(), System.nanoTime());
+                        advance();
+                    } else {
+                        ledger.onFailure();
+                        ticks.wake();
+                    }
+                }));
+    }
+
+    /** The claims keep their order, so that the results are in that order too. */
+    private static Command command(List<SumLedger.Claim> claims) {
+        List<Rows> parts = new ArrayList<>();
+        List<Row> rows = new ArrayList<>();
+        for (int i = 0; i < claims.size(); i++) {
+            SumLedger.Claim claim = claims.get(i);
+            rows.add(new Row(row(claim.key(), claim.count()), Row.counts(claim.amount(), claim.ceiling())));
+            if (i + 1 == claims.size()
+                    || claims.get(i + 1).key().endMillis() != claim.key().endMillis()) {
+                parts.add(Rows.of(table(claim.key()), Rows.Op.CLAIM, rows));
+                rows.clear();
+            }
+        }
+        return new Command(List.of(), List.of(), parts);
+    }
+}

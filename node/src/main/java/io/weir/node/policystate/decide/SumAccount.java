@@ -1,0 +1,88 @@
+package io.weir.node.policystate.decide;
+
+import io.weir.policy.api.ClusterState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * What one node has of one shared sum. The log's count includes the node's <b>credit</b>, so requests take from that without a message,
+ * and a crash loses it. The public methods are thread-safe and take no lock; the rest is confined to the {@link SumLedger}.
+ */
+public final class SumAccount {
+    /** Credit is for at most so many reservations of the latest size. */
+    private static final int CREDIT_IN_RESERVATIONS = 256;
+
+    /** All nodes together aim at this part of the ceiling as credit, and hold at most twice as much. */
+    private static final int CREDIT_DIVISOR = 200;
+
+    /** No credit is taken from the last part of the ceiling. */
+    private static final int MARGIN_DIVISOR = 25;
+
+    public final SumKey key;
+
+    /** Below 0, it is a debt. */
+    final AtomicLong credit = new AtomicLong();
+
+    final AtomicLong unreported = new AtomicLong();
+    final AtomicBoolean queued = new AtomicBoolean();
+    final Deque<SumLedger.Waiter> waiters = new ArrayDeque<>(1);
+    final List<Consumer<Boolean>> flushes = new ArrayList<>(0);
+
+    /** The credit was granted under this ceiling. */
+    volatile long ceiling;
+
+    volatile long target;
+    volatile long usedNanos;
+    volatile long lastAmount;
+
+    /** As of the last write. */
+    volatile Seen seen = new Seen(new ClusterState.Sum(0, 0, 0), 0, false);
+
+    /** @param denied whether that write has denied a reservation */
+    record Seen(ClusterState.Sum sum, long nanos, boolean denied) {}
+
+    SumAccount(SumKey key) {
+        this.key = key;
+    }
+
+    boolean take(long amount, long underCeiling, long nowNanos) {
+        for (long left = credit.get(); left > 0 && left >= amount && underCeiling >= ceiling; left = credit.get()) {
+            if (credit.compareAndSet(left, left - amount)) {
+                usedNanos = nowNanos;
+                lastAmount = amount;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the credit is a debt, or more than this node may keep. */
+    boolean isOutOfBounds() {
+        long left = credit.get();
+        return left < 0 || left > 2 * target;
+    }
+
+    boolean isLow() {
+        return credit.get() < target / 2;
+    }
+
+    long limit(long underCeiling) {
+        return Math.min(Long.MAX_VALUE - seen.sum.added(), underCeiling) + seen.sum.added();
+    }
+
+    /** The count up to which credit is granted. */
+    long creditLimit() {
+        return limit(ceiling) - limit(ceiling) / MARGIN_DIVISOR;
+    }
+
+    long wantedCredit(int members) {
+        long share = limit(ceiling) / CREDIT_DIVISOR / Math.max(1, members);
+        long wanted = lastAmount > share / CREDIT_IN_RESERVATIONS ? share : lastAmount * CREDIT_IN_RESERVATIONS;
+        return wanted > creditLimit() - seen.sum.taken() ? 0 : wanted;
+    }
+}

@@ -1,0 +1,326 @@
+package io.weir.node.policystate.decide;
+
+import io.weir.policy.api.ClusterState;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A node's side of all shared sums. The log has three counts for each: what nodes have <b>taken</b>, which it keeps below the ceiling, what
+ * they have <b>settled</b> of that, and what was <b>added</b> to the ceiling. Nothing is reserved before the log has counted it as
+ * taken, and nothing is given back twice. So any failure can only leave the count too high.
+ *
+ * <p>One {@link Write} is under way at a time. Confined to one thread, except where a method says so.
+ */
+public final class SumLedger {
+    private static final long MILLIS = 1_000_000;
+    private static final long REPORT_NANOS = 500 * MILLIS;
+
+    /** Credit is returned this long after the last reservation. */
+    private static final long HOLD_NANOS = 10_000 * MILLIS;
+
+    /** Between the writes for a sum that is used up. */
+    private static final long PAUSE_NANOS = 100 * MILLIS;
+
+    /** Below the 5 s for which a request may wait. */
+    private static final long MAX_WAIT_NANOS = 4_000 * MILLIS;
+
+    private static final int MAX_CLAIMS = 20_000;
+    private static final long UNLIMITED = Long.MAX_VALUE;
+
+    private final Map<SumKey, SumAccount> accounts = new ConcurrentHashMap<>();
+    private final Queue<SumAccount> changed = new ConcurrentLinkedQueue<>();
+    private final Set<SumAccount> pending = new LinkedHashSet<>();
+    private List<Item> writing = List.of();
+    private long sweptNanos;
+    private boolean stopping;
+
+    public enum Count {
+        TAKEN,
+        SETTLED,
+        ADDED
+    }
+
+    /** Adds the amount to a count, unless that would then exceed the ceiling. */
+    public record Claim(SumKey key, Count count, long amount, long ceiling) {}
+
+    /** One command; then call {@link #onWritten} or {@link #onFailure}. */
+    public record Write(List<Claim> claims) {}
+
+    public enum Decision {
+        RESERVED,
+        DENIED,
+        UNKNOWN
+    }
+
+    static final class Waiter {
+        final long amount;
+        final long ceiling;
+        final long sinceNanos;
+        final Consumer<Decision> callback;
+
+        /** Its number in the current write; -1 if it only waits for the counts. */
+        int claim = -1;
+
+        boolean decided;
+
+        Waiter(long amount, long ceiling, long sinceNanos, Consumer<Decision> callback) {
+            this.amount = amount;
+            this.ceiling = ceiling;
+            this.sinceNanos = sinceNanos;
+            this.callback = callback;
+        }
+
+        /** Returns false if it has been decided before. */
+        boolean decide(Decision decision) {
+            boolean first = !decided;
+            decided = true;
+            if (first) {
+                callback.accept(decision);
+            }
+            return first;
+        }
+    }
+
+    /** @param last the number of its last claim. The last three are those of the counts, in their order */
+    private record Item(
+            SumAccount account,
+            List<Waiter> waiters,
+            List<Consumer<Boolean>> flushes,
+            long more,
+            long debt,
+            int last) {}
+
+    /** Reserves from this node's credit. Any thread. Afterwards, see {@link #hasChanges}. */
+    public boolean tryReserve(SumKey key, long amount, long ceiling, long nowNanos) {
+        SumAccount account = accounts.get(key);
+        boolean taken = account != null && account.take(amount, ceiling, nowNanos);
+        if (account != null && taken && account.isLow()) {
+            note(account);
+        }
+        return taken;
+    }
+
+    /** Any thread. Returns false, and does nothing, if the log must know at once: then call {@link #settle}. */
+    public boolean trySettle(SumKey key, long reserved, long amount) {
+        SumAccount account = accounts.get(key);
+        if (account == null || amount > reserved || reserved - amount > 2 * account.target - account.credit.get()) {
+            return false;
+        }
+        book(account, reserved, amount);
+        return true;
+    }
+
+    /** Any thread. Whether {@link #next} has something new to look at. */
+    public boolean hasChanges() {
+        return !changed.isEmpty();
+    }
+
+    /** Any thread. The counts, if they have just led to a denial. */
+    public Optional<ClusterState.Sum> justDenied(SumKey key, long nowNanos) {
+        return Optional.ofNullable(accounts.get(key))
+                .map(account -> account.seen)
+                .filter(seen -> seen.denied() && nowNanos - seen.nanos() < PAUSE_NANOS)
+                .map(SumAccount.Seen::sum);
+    }
+
+    private void book(SumAccount account, long reserved, long amount) {
+        account.unreported.addAndGet(amount);
+        account.credit.addAndGet(reserved - amount);
+        note(account);
+    }
+
+    private void note(SumAccount account) {
+        if (!account.queued.get() && !account.queued.getAndSet(true)) {
+            changed.add(account);
+        }
+    }
+
+    /** Decides exactly once, now or in a later call. A denial rests on counts that were read after this call. */
+    public void reserve(SumKey key, long amount, long ceiling, long nowNanos, Consumer<Decision> callback) {
+        SumAccount account = accounts.computeIfAbsent(key, SumAccount::new);
+        account.usedNanos = nowNanos;
+        account.waiters.add(new Waiter(amount, ceiling, nowNanos, callback));
+        note(account);
+    }
+
+    /** @param stored gets whether the log has the change */
+    public void settle(SumKey key, long reserved, long amount, Consumer<Boolean> stored) {
+        SumAccount account = accounts.computeIfAbsent(key, SumAccount::new);
+        account.flushes.add(stored);
+        book(account, reserved, amount);
+    }
+
+    /** Returns all credit, and takes no more. */
+    public void stop() {
+        stopping = true;
+        accounts.values().forEach(this::rest);
+    }
+
+    private void rest(SumAccount account) {
+        account.target = 0;
+        note(account);
+    }
+
+    /** Whether there is nothing to write. */
+    public boolean isSettled() {
+        return writing.isEmpty() && pending.isEmpty() && changed.isEmpty();
+    }
+
+    public boolean isIdle() {
+        return isSettled() && accounts.isEmpty();
+    }
+
+    /**
+     * Call every few dozen milliseconds until it {@link #isIdle}.
+     *
+     * @param connected if false, nobody waits
+     */
+    public void tick(long nowNanos, boolean connected) {
+        collect();
+        Stream.concat(
+                        writing.stream().flatMap(item -> item.waiters.stream()),
+                        pending.stream().flatMap(account -> account.waiters.stream()))
+                .filter(waiter -> !connected || nowNanos - waiter.sinceNanos >= MAX_WAIT_NANOS)
+                .forEach(waiter -> waiter.decide(Decision.UNKNOWN));
+        pending.forEach(account -> account.waiters.removeIf(waiter -> waiter.decided));
+        if (Math.abs(nowNanos - sweptNanos) >= HOLD_NANOS / 10) {
+            sweptNanos = nowNanos;
+            // An account that is still referred to goes on without credit.
+            for (SumAccount account : accounts.values()) {
+                if (nowNanos - account.usedNanos >= HOLD_NANOS) {
+                    accounts.remove(account.key);
+                    rest(account);
+                }
+            }
+        }
+    }
+
+    private void collect() {
+        for (SumAccount account = changed.poll(); account != null; account = changed.poll()) {
+            pending.add(account);
+        }
+    }
+
+    /** Begins the next write, if one is due and none is under way. */
+    public Optional<Write> next(int members, long nowNanos) {
+        if (!writing.isEmpty()) {
+            return Optional.empty();
+        }
+        collect();
+        List<Item> items = new ArrayList<>();
+        List<Claim> claims = new ArrayList<>();
+        for (Iterator<SumAccount> all = pending.iterator(); all.hasNext() && claims.size() < MAX_CLAIMS; ) {
+            SumAccount account = all.next();
+            // From here on, a change queues it again.
+            account.queued.set(false);
+            account.waiters.removeIf(waiter -> waiter.decided
+                    || account.take(waiter.amount, waiter.ceiling, nowNanos) && waiter.decide(Decision.RESERVED));
+            if (isDue(account, nowNanos)) {
+                items.add(plan(account, members, claims));
+            }
+            if (account.waiters.isEmpty() && account.unreported.get() == 0) {
+                all.remove();
+            }
+        }
+        writing = items;
+        return items.isEmpty() ? Optional.empty() : Optional.of(new Write(claims));
+    }
+
+    private boolean isDue(SumAccount account, long nowNanos) {
+        SumAccount.Seen seen = account.seen;
+        long silence = nowNanos - seen.nanos();
+        return account.isOutOfBounds()
+                || account.isLow()
+                || !account.flushes.isEmpty()
+                || account.unreported.get() > 0 && (stopping || silence >= REPORT_NANOS)
+                || account.waiters.stream()
+                        .anyMatch(waiter -> !seen.denied() || silence >= PAUSE_NANOS || mayFit(account, waiter, 0));
+    }
+
+    private static boolean mayFit(SumAccount account, Waiter waiter, long returned) {
+        return waiter.amount - returned
+                <= account.limit(waiter.ceiling) - account.seen.sum().taken();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private Item plan(SumAccount account, int members, List<Claim> claims) {
+        List<Waiter> waiters = List.copyOf(account.waiters);
+        account.waiters.clear();
+        List<Consumer<Boolean>> flushes = List.copyOf(account.flushes);
+        account.flushes.clear();
+        // Waiting requests get all of the credit, which may also be from a higher ceiling.
+        long kept = waiters.isEmpty() ? account.target : 0;
+        long before = account.credit.getAndUpdate(left -> Math.max(0, Math.min(left, kept)));
+        long held = Math.max(0, Math.min(before, kept));
+        long returned = before - held;
+        claims.add(new Claim(account.key, Count.TAKEN, -returned, UNLIMITED));
+        for (Waiter waiter : waiters) {
+            account.ceiling = waiter.ceiling;
+            account.lastAmount = waiter.amount;
+            waiter.claim = mayFit(account, waiter, returned) ? claims.size() : -1;
+            if (waiter.claim >= 0) {
+                claims.add(new Claim(account.key, Count.TAKEN, waiter.amount, account.limit(waiter.ceiling)));
+            }
+        }
+        boolean inUse = !stopping && accounts.get(account.key) == account && (account.target > 0 || !waiters.isEmpty());
+        account.target = inUse ? account.wantedCredit(members) : 0;
+        long more = Math.max(0, account.target - held);
+        claims.add(new Claim(account.key, Count.TAKEN, more, account.creditLimit()));
+        claims.add(new Claim(account.key, Count.SETTLED, account.unreported.getAndSet(0), UNLIMITED));
+        claims.add(new Claim(account.key, Count.ADDED, 0, UNLIMITED));
+        return new Item(account, waiters, flushes, more, Math.max(0, -returned), claims.size() - 1);
+    }
+
+    /**
+     * @param refused the numbers of the claims that exceeded their ceiling
+     * @param counts for each claim, after the write
+     */
+    public void onWritten(Set<Integer> refused, List<Long> counts, long nowNanos) {
+        for (Item item : writing) {
+            SumAccount account = item.account;
+            ClusterState.Sum sum =
+                    new ClusterState.Sum(counts.get(item.last - 2), counts.get(item.last - 1), counts.get(item.last));
+            account.seen = new SumAccount.Seen(sum, nowNanos, false);
+            if (refused.contains(item.last - 2)) {
+                account.target = 0;
+            } else {
+                account.credit.addAndGet(item.more);
+            }
+            List<Waiter> denied = new ArrayList<>();
+            for (Waiter waiter : item.waiters) {
+                if (waiter.claim < 0 || refused.contains(waiter.claim)) {
+                    (mayFit(account, waiter, account.credit.get()) ? account.waiters : denied).add(waiter);
+                } else if (!waiter.decide(Decision.RESERVED)) {
+                    account.credit.addAndGet(waiter.amount);
+                }
+            }
+            account.seen = new SumAccount.Seen(sum, nowNanos, !denied.isEmpty());
+            denied.forEach(waiter -> waiter.decide(Decision.DENIED));
+            item.flushes.forEach(flush -> flush.accept(true));
+            pending.add(account);
+        }
+        writing = List.of();
+    }
+
+    /** The write may have taken effect. What it returned is not returned again, and a debt is charged again. */
+    public void onFailure() {
+        for (Item item : writing) {
+            item.account.target = 0;
+            item.account.credit.addAndGet(-item.debt);
+            item.waiters.forEach(waiter -> waiter.decide(Decision.UNKNOWN));
+            item.flushes.forEach(flush -> flush.accept(false));
+            pending.add(item.account);
+        }
+        writing = List.of();
+    }
+}

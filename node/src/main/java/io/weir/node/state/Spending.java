@@ -1,0 +1,17 @@
+package io.weir.node.state;
+
+/** Counts money and tokens by consumer and model, for reports. Any thread; takes no lock. */
+public interface Spending {
+    Spending NONE = (consumer, model, spend) -> {};
+
+    /** Calls of MCP tools are counted under this prefix and their name. */
+    String TOOL = "tool:";
+
+    void add(String consumer, String model, Spend spend);
+
+    /**
+     * @param cost in millionths
+     * @param unknown requests whose reservation has counted in full
+     */
+    record Spend(long requests, long inputTokens, long cachedTokens, long outputTokens, long cost, long unknown) {}
+}

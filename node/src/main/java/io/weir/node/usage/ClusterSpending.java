@@ -1,0 +1,241 @@
+package io.weir.node.usage;
+
+import io.weir.node.admin.AdminException;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.log.RowNames;
+import io.weir.node.log.Rows;
+import io.weir.node.log.Table;
+import io.weir.node.state.Spending;
+import io.weir.node.support.OnDemandTask;
+import io.weir.node.usage.ClusterUsage.Step;
+import io.weir.protocol.admin.Money;
+import io.weir.protocol.admin.SpendReport;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Money and tokens in tables of the log: for each day by consumer and model, and for each minute by either, for alerts. Nothing is sent or
+ * stored until something is spent. Thread-safe, never blocks.
+ */
+public final class ClusterSpending implements Spending, SpendReports {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final long DAY_SECONDS = Step.DAY.seconds;
+
+    /** Bound the memory of a node that cannot write, and of a report. */
+    private static final int MAX_ROWS = 200_000;
+
+    private static final int PAGE_ROWS = 5_000;
+
+    /** Part of the stored format: the columns of a row are those of {@link Spend}. */
+    private static final int WIDTH = 6;
+
+    private static final int COST = 4;
+
+    private final ClusterLog log;
+    private final InstantSource clock;
+    private final OnDemandTask timer;
+    private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
+    private Map<Place, long[]> pending = new HashMap<>();
+    private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+    private long sweptDay;
+
+    private record Entry(String consumer, String model, Spend spend, long second) {}
+
+    private record Place(String table, String key) {}
+
+    public ClusterSpending(ActorSystem<?> system, InstantSource clock) {
+        this.clock = clock;
+        log = ClusterLog.get(system);
+        timer = Periodic.onDemand(system, "spending", INTERVAL, this::flush);
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-spending", () -> flushed()
+                        .thenApply(done -> Done.getInstance())
+                        .completeOnTimeout(Done.getInstance(), 3, TimeUnit.SECONDS));
+    }
+
+    @Override
+    public void add(String consumer, String model, Spend spend) {
+        entries.add(new Entry(consumer, model, spend, clock.instant().getEpochSecond()));
+        timer.wake();
+    }
+
+    private static String days(long day) {
+        return Table.expiring("spend", (day + 1 + DailyUsage.KEPT_DAYS) * DAY_SECONDS);
+    }
+
+    /** The odd second tells it from the tables of days. */
+    private static String minutes(long day) {
+        return Table.expiring("spend", (day + 2) * DAY_SECONDS + 1);
+    }
+
+    private static String subject(String consumer, String model) {
+        return RowNames.bounded(consumer) + '\0' + RowNames.bounded(model);
+    }
+
+    /** In the order of time. */
+    private static String minute(long second) {
+        return Long.toString(10_000 + second % DAY_SECONDS / 60).substring(1);
+    }
+
+    /** Returns whether something is left to write. */
+    private synchronized boolean flush() {
+        for (Entry entry = entries.poll(); entry != null; entry = entries.poll()) {
+            Spend spend = entry.spend;
+            long[] counts = {
+                spend.requests(),
+                spend.inputTokens(),
+                spend.cachedTokens(),
+                spend.outputTokens(),
+                spend.cost(),
+                spend.unknown()
+            };
+            long day = entry.second / DAY_SECONDS;
+            count(new Place(days(day), subject(entry.consumer, entry.model)), counts);
+            for (String subject :
+                    new HashSet<>(List.of(subject(entry.consumer, ""), subject("", entry.model), subject("", "")))) {
+                count(new Place(minutes(day), subject + '\0' + minute(entry.second)), counts);
+            }
+        }
+        if (!pending.isEmpty() && written.isDone()) {
+            write();
+        }
+        return !pending.isEmpty() || !written.isDone();
+    }
+
+    private CompletableFuture<?> flushed() {
+        return lastWrite().thenCompose(done -> lastWrite());
+    }
+
+    private synchronized CompletableFuture<?> lastWrite() {
+        flush();
+        return written;
+    }
+
+    private synchronized void count(Place place, long[] counts) {
+        if (pending.size() < MAX_ROWS || pending.containsKey(place)) {
+            add(pending.computeIfAbsent(place, absent -> new long[WIDTH]), counts);
+        }
+    }
+
+    private static void add(long[] sum, long[] more) {
+        Arrays.setAll(sum, i -> sum[i] + more[i]);
+    }
+
+    private void write() {
+        Map<Place, long[]> batch = pending;
+        pending = new HashMap<>();
+        Map<String, List<Row>> byTable = new HashMap<>();
+        batch.forEach((place, counts) -> byTable.computeIfAbsent(place.table, any -> new ArrayList<>())
+                .add(new Row(place.key.getBytes(StandardCharsets.UTF_8), Row.counts(counts))));
+        long today = clock.instant().getEpochSecond() / DAY_SECONDS;
+        if (sweptDay != today) {
+            sweptDay = today;
+            log.dropExpired(clock.instant());
+        }
+        Rows[] parts = byTable.entrySet().stream()
+                .map(table -> Rows.add(table.getKey(), table.getValue(), WIDTH, WIDTH))
+                .toArray(Rows[]::new);
+        // Only an isolated node fails in time, and it has not sent the command.
+        written = log.writeRows(Command.of(parts), Duration.ofDays(1))
+                .handle((done, failure) -> {
+                    if (failure != null) {
+                        batch.forEach(this::count);
+                    }
+                    return done;
+                })
+                .toCompletableFuture();
+    }
+
+    @Override
+    public CompletionStage<SpendReport> report(Query query) {
+        String prefix =
+                query.consumer().map(name -> RowNames.bounded(name) + '\0').orElse(RowNames.start(query.prefix()));
+        Map<List<String>, long[]> groups = new HashMap<>();
+        long[] total = new long[WIDTH];
+        CompletionStage<?> all = CompletableFuture.completedFuture(null);
+        for (long day = query.from().toEpochDay(); day < query.to().toEpochDay(); day++) {
+            String table = days(day);
+            all = all.thenCompose(done -> read(table, prefix, bytes(prefix), row -> {
+                String[] names = new String(row.key(), StandardCharsets.UTF_8).split("\0", -1);
+                if (query.model().map(RowNames::bounded).orElse(names[1]).equals(names[1])) {
+                    long[] counts = Row.columns(row.value(), WIDTH);
+                    List<String> group = List.of(query.byConsumer() ? names[0] : "", query.byModel() ? names[1] : "");
+                    add(groups.computeIfAbsent(group, absent -> new long[WIDTH]), counts);
+                    add(total, counts);
+                }
+                if (groups.size() > MAX_ROWS) {
+                    throw AdminException.badRequest(
+                            "by",
+                            "The report has more than " + MAX_ROWS + " rows.",
+                            "a prefix of consumers, or by=model");
+                }
+            }));
+        }
+        return all.thenApply(done -> new SpendReport(
+                query.from().toString(),
+                query.to().toString(),
+                row("", "", total),
+                groups.entrySet().stream()
+                        .sorted(Comparator.<Map.Entry<List<String>, long[]>>comparingLong(
+                                        group -> -group.getValue()[COST])
+                                .thenComparing(group -> group.getKey().toString()))
+                        .limit(query.top())
+                        .map(group -> row(group.getKey().get(0), group.getKey().get(1), group.getValue()))
+                        .toList(),
+                Math.max(0, groups.size() - query.top())));
+    }
+
+    @Override
+    public CompletionStage<SpendReport.Row> since(Instant start, String consumer, String model) {
+        String prefix = subject(consumer, model) + '\0';
+        long first = start.getEpochSecond() / DAY_SECONDS;
+        long[] total = new long[WIDTH];
+        Consumer<Row> sum = row -> add(total, Row.columns(row.value(), WIDTH));
+        return read(minutes(first), prefix, bytes(prefix + minute(start.getEpochSecond())), sum)
+                .thenCompose(done -> read(minutes(first + 1), prefix, bytes(prefix), sum))
+                .thenApply(done -> row(consumer, model, total));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Passes on the rows with the prefix, from a key on. */
+    private CompletionStage<Void> read(String table, String prefix, byte[] from, Consumer<Row> reader) {
+        byte[] start = bytes(prefix);
+        int size = prefix.isEmpty() ? PAGE_ROWS : PAGE_ROWS / 20;
+        return log.scan(table, from.length == 0 ? new byte[1] : from, size).thenComposeAsync(rows -> {
+            List<Row> own =
+                    rows.stream().takeWhile(row -> row.startsWith(start)).toList();
+            own.forEach(reader);
+            return own.size() == size
+                    ? read(table, prefix, own.get(size - 1).nextKey(), reader)
+                    : CompletableFuture.completedFuture(null);
+        });
+    }
+
+    private static SpendReport.Row row(String consumer, String model, long[] sum) {
+        return new SpendReport.Row(consumer, model, sum[0], sum[1], sum[2], sum[3], Money.text(sum[COST]), sum[5]);
+    }
+}

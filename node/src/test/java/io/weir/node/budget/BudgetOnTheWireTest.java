@@ -1,0 +1,293 @@
+package io.weir.node.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.config.parse.ConfigReader;
+import io.weir.node.state.PolicyStates;
+import io.weir.node.state.Spending;
+import io.weir.node.testkit.NoLeaks;
+import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WireClient;
+import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.ClusterState;
+import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.LocalState;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Budgets and providers on a gateway with sockets. An input token costs 1 millionth, a cached one a half, an output token 10. */
+@ExtendWith(NoLeaks.class)
+class BudgetOnTheWireTest {
+    private static final String CHAT = "/v1/chat/completions";
+    private static final String ASK = "{'model':'m','max_tokens':100}";
+    private static final long RESERVED = 1198;
+    private static final String USAGE = "{'usage':{'prompt_tokens':20,'completion_tokens':50}}";
+    private static final String DOCUMENT =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:0" }]
+            upstreams: [{ name: a, endpoints: ["%s"] }, { name: b, endpoints: ["%s"] }]
+            policies:
+              - name: own
+                budget: { key: route, balance: 0.01, prices: { "m*": { input: 1, cached-input: 0.5, output: 10 }, m-dear: { input: 2, output: 20 } } }
+              - { name: team, budget: { key: "header:X-Team", amount: 0.002, per: year } }
+              - name: providers
+                models: { routes: [{ model: m, to: [{ upstream: a }, { upstream: b, model: m-dear, base-path: /other }] }, { model: "m-*", to: b }] }
+            routes: [{ name: r, to: a, policies: [%s], retry: { attempts: 2, on: [reset, 503] } }]
+            """;
+
+    private final LocalState state = new LocalState(InstantSource.system());
+    private final List<Spending.Spend> spent = new CopyOnWriteArrayList<>();
+
+    private TestGateway gateway(String first, String second, String policies) {
+        return TestGateway.start(
+                ports -> ports.with(PolicyStates.class, policy -> state)
+                        .with(BudgetCounters.class, new BudgetCounters((consumer, model, spend) -> spent.add(spend))),
+                DOCUMENT.formatted(first, second, policies));
+    }
+
+    private TestGateway gateway(TestBackend backend, String policies) {
+        return gateway(backend.address(), backend.address(), policies);
+    }
+
+    private static String response(int status, String headers, String body) {
+        return "HTTP/1.1 " + status + " X\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n"
+                + body.replace('\'', '"');
+    }
+
+    private static TestBackend backend(int status, String headers, String body) {
+        return TestBackend.answering(request -> response(status, headers, body));
+    }
+
+    private static WireClient send(WireClient client, String path, String body) {
+        return client.send("POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                + body.replace('\'', '"'));
+    }
+
+    private static WireMessage post(TestGateway gateway, String path, String body) {
+        try (WireClient client = gateway.client()) {
+            return send(client, path, body).answer();
+        }
+    }
+
+    private void awaitCharged(long amount) {
+        Supplier<ClusterState.Sum> sum =
+                () -> state.sum("r", Instant.MAX).toCompletableFuture().join();
+        Await.until(() -> amount + " charged, not " + sum.get(), () -> sum.get()
+                .equals(new ClusterState.Sum(amount, amount, 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            /chat/completions | {'usage':{'prompt_tokens':20,'completion_tokens':5,'prompt_tokens_details':{'cached_tokens':10}}}      | 65
+            /chat/completions | {'usage':{'prompt_tokens':20,'completion_tokens':5,'total_tokens':30}}                                | 120
+            /chat/completions | data: {'usage':null}~data: {'choices':[],'usage':{'prompt_tokens':20,'completion_tokens':5}}~          | 70
+            /embeddings       | {'data':[],'usage':{'prompt_tokens':7,'total_tokens':7}}                                              | 7
+            /responses        | data: {'response':{'usage':{'input_tokens':20,'output_tokens':1,'input_tokens_details':{'cache_write_tokens':8}}}}~ | 32
+            /messages         | {'usage':{'input_tokens':2,'output_tokens':1,'cache_read_input_tokens':10,'cache_creation_input_tokens':12,'cache_creation':{'ephemeral_1h_input_tokens':8}}} | 38
+            /messages         | data: {'message':{'usage':{'input_tokens':9,'output_tokens':1}}}~data: {'usage':{'output_tokens':4}}~ | 49
+            /messages         | data: {'message':{'usage':{'input_tokens':9,'output_tokens':1}}}~data: {'type':'error'}~              | 41242
+            /chat/completions | {'choices':[{'text':'no usage'}]}                                                                     | 41137
+            """)
+    void chargesTheUsageOrElseTheWholeReservation(String path, String body, long cost) {
+        String type = "Content-Type: " + (body.startsWith("data") ? "text/event-stream" : "application/json") + "\r\n";
+        try (TestBackend backend = backend(200, type, body.replace("~", "\n\n"));
+                TestGateway gateway = gateway(backend, "own")) {
+            state.raise("r", 1_000_000, Instant.MAX, "room");
+
+            assertThat(post(gateway, path, "{'model':'m'}").body())
+                    .isEqualTo(body.replace("~", "\n\n").replace('\'', '"'));
+
+            Await.until(() -> "a charge", () -> !spent.isEmpty());
+            assertThat(spent).extracting(Spending.Spend::cost).containsExactly(cost);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n\n", "\r\n\r\n"})
+    void aClientGetsNoUsageEventThatItDidNotRequest(String end) {
+        String text = "data: {'choices':[{'delta':{}}],'usage':null}" + end;
+        String usage = "data: {'choices': [], 'usage': {'prompt_tokens':20,'completion_tokens':5}}" + end;
+        try (TestBackend backend =
+                        backend(200, "Content-Type: text/event-stream\r\n", text + usage + "data: [DONE]" + end);
+                TestGateway gateway = gateway(backend, "own")) {
+            assertThat(post(gateway, CHAT, "{'model':'m','max_tokens':9,'stream':true}")
+                            .body())
+                    .isEqualTo(text.replace('\'', '"') + "data: [DONE]" + end);
+            awaitCharged(70);
+            assertThat(post(
+                                    gateway,
+                                    CHAT,
+                                    "{'model':'m','max_tokens':9,'stream':true,'stream_options':{'include_usage':true}}")
+                            .body())
+                    .contains("prompt_tokens");
+        }
+    }
+
+    @Test
+    void aClientThatLeavesPaysTheRealCost() {
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write(
+                            "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nConnection: close\r\n\r\ndata: {}\n\n");
+                    left.join();
+                    connection
+                            .write("data: " + USAGE.replace('\'', '"') + "\n\n")
+                            .socket()
+                            .close();
+                });
+                TestGateway gateway = gateway(backend, "own")) {
+            WireClient client = send(gateway.client(), CHAT, ASK);
+            client.head();
+            client.reset();
+            Await.until(() -> "the client is gone", () -> gateway.connections() == 0);
+            left.complete(null);
+
+            awaitCharged(520);
+        }
+    }
+
+    @Test
+    void aLostResponseCountsInFullAndIsNotRetried() {
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.reset();
+                });
+                TestGateway gateway = gateway(backend, "own")) {
+            assertThat(post(gateway, CHAT, ASK).body()).contains("\"type\":\"api_error\"");
+
+            awaitCharged(RESERVED);
+            assertThat(backend.requests()).hasSize(1);
+            assertThat(spent).extracting(Spending.Spend::unknown).containsExactly(1L);
+        }
+    }
+
+    @Test
+    void aRequestThatOneBudgetDeniesCostsNothingInTheOthers() {
+        try (TestBackend backend = backend(200, "", USAGE);
+                TestGateway gateway = gateway(backend, "own, team")) {
+            assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
+            assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
+            WireMessage denied = post(gateway, CHAT, ASK);
+
+            assertThat(denied.status()).isEqualTo(429);
+            assertThat(denied.field("X-Should-Retry")).contains("false");
+            assertThat(denied.body())
+                    .contains(
+                            "\"code\":\"insufficient_quota\"",
+                            "can cost 0.001198, and 0.00096 are left of the budget team until");
+            assertThat(post(gateway, "/v1/messages", ASK).body()).contains("\"type\":\"error\"", "billing_error");
+            awaitCharged(1040);
+        }
+    }
+
+    @Test
+    void whatHasNoPriceOrNoBoundIsNotSent() {
+        try (TestBackend backend = backend(200, "", USAGE);
+                TestGateway gateway = gateway(backend, "own");
+                WireClient client = gateway.client()) {
+            assertThat(post(gateway, CHAT, "{'model':'other'}").body()).contains("no_price", "model other");
+            assertThat(post(gateway, "/v1/images/generations", ASK).status()).isEqualTo(403);
+            assertThat(post(gateway, "/v1/responses;/messages/count_tokens", ASK)
+                            .status())
+                    .isEqualTo(403);
+            assertThat(post(gateway, CHAT, "{'model':'m','user':'" + "a".repeat(100_000) + "','web_search_options':{}}")
+                            .body())
+                    .contains("unbounded_cost", "web_search_options");
+            assertThat(backend.requests()).isEmpty();
+
+            assertThat(client.get("/v1/models").status()).isEqualTo(200);
+            assertThat(post(gateway, "/v1/messages/count_tokens", ASK).status()).isEqualTo(200);
+            awaitCharged(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, 0", "500, 0", "529, 0", "504, 1198"})
+    void theNextProviderIsTriedAtItsOwnPrice(int status, long costOfFirst) {
+        try (TestBackend first = backend(status, "Retry-After: 600\r\n", "{}");
+                TestBackend second = backend(200, "", USAGE);
+                TestGateway gateway = gateway(first.address(), second.address(), "own, providers")) {
+            assertThat(post(gateway, CHAT + "?q=1", ASK).status()).isEqualTo(200);
+            assertThat(second.request().target()).isEqualTo("/other/chat/completions?q=1");
+            assertThat(second.request().body()).isEqualTo("{\"model\":\"m-dear\",\"max_tokens\":100}");
+            awaitCharged(costOfFirst + 1040);
+
+            assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
+            assertThat(first.requests()).as("it has asked for a pause").hasSize(1);
+        }
+    }
+
+    @Test
+    void anUnreachableProviderCostsNothing() {
+        try (TestBackend second = backend(200, "", USAGE);
+                TestGateway gateway =
+                        gateway("127.0.0.1:" + Ports.lasting(1).get(0), second.address(), "own, providers")) {
+            assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
+
+            awaitCharged(1040);
+        }
+    }
+
+    @Test
+    void theLastProvidersErrorIsTheResponseUntilAllHavePaused() {
+        try (TestBackend first = backend(429, "Retry-After: 600\r\n", "first");
+                TestBackend second = backend(503, "Retry-After: 300\r\n", "second");
+                TestGateway gateway = gateway(first.address(), second.address(), "own, providers")) {
+            assertThat(post(gateway, CHAT, ASK).body()).isEqualTo("second");
+            WireMessage paused = post(gateway, CHAT, ASK);
+
+            assertThat(paused.body()).contains("providers_paused");
+            assertThat(Integer.parseInt(paused.field("Retry-After").orElseThrow()))
+                    .isBetween(1, 301);
+            assertThat(post(gateway, CHAT, "{'model':'x'}").body()).contains("model_not_found");
+            awaitCharged(0);
+        }
+    }
+
+    @Test
+    void aClientsMistakeIsNotSentToAnotherProvider() {
+        try (TestBackend first = backend(400, "", "mistake");
+                TestBackend second = backend(200, "", USAGE);
+                TestGateway gateway = gateway(first.address(), second.address(), "providers")) {
+            assertThat(post(gateway, CHAT, ASK).body()).isEqualTo("mistake");
+            assertThat(second.requests()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            balance: 0.01,   | balance: 0.0000001,   | at most 12 digits before the point and 6 after it
+            balance: 0.01,   | balance: 1, per: day, | cannot be combined with amount, per and zone
+            cached-input     | cached                | cached-input
+            own, providers   | team                  | the budget "team" has no prices
+            upstream: b      | upstream: c           | "c"
+            to: a,           | to: a, request-headers: { set: { A: { secret: "env:KEY" } } }, | secret headers to all its providers
+            """)
+    void mistakesAreNamed(String from, String to, String message) {
+        String document = DOCUMENT.formatted("a:1", "b:1", "own, providers").replace(from, to);
+
+        assertThatThrownBy(() -> ConfigReader.read(document, "test.yaml").orThrow())
+                .hasMessageContaining(message);
+    }
+}
