@@ -29,6 +29,8 @@ public final class Variables {
     public static final String CERTIFICATE_NAMES = "certificate.names";
     public static final String CERTIFICATE_SUBJECT = "certificate.subject";
     public static final String CERTIFICATE_ISSUER = "certificate.issuer";
+    public static final String MCP_METHOD = "mcp.method";
+    public static final String MCP_TOOL = "mcp.tool";
 
     private static final List<String> ALL = List.of(
             METHOD,
@@ -48,7 +50,9 @@ public final class Variables {
             CREDENTIAL,
             CERTIFICATE_NAMES,
             CERTIFICATE_SUBJECT,
-            CERTIFICATE_ISSUER);
+            CERTIFICATE_ISSUER,
+            MCP_METHOD,
+            MCP_TOOL);
 
     private Variables() {}
 
@@ -60,6 +64,10 @@ public final class Variables {
     /** Whether the variable requires an authenticated consumer. */
     public static boolean isOfConsumer(String variable) {
         return variable.startsWith("consumer.");
+    }
+
+    public static boolean isOfMcp(String variable) {
+        return variable.startsWith("mcp.");
     }
 
     public static boolean isOfCertificate(String variable) {
@@ -89,7 +97,9 @@ public final class Variables {
                 Map.entry(Variables.CREDENTIAL, SimpleType.STRING),
                 Map.entry(Variables.CERTIFICATE_NAMES, TEXTS),
                 Map.entry(Variables.CERTIFICATE_SUBJECT, SimpleType.STRING),
-                Map.entry(Variables.CERTIFICATE_ISSUER, SimpleType.STRING));
+                Map.entry(Variables.CERTIFICATE_ISSUER, SimpleType.STRING),
+                Map.entry(Variables.MCP_METHOD, SimpleType.STRING),
+                Map.entry(Variables.MCP_TOOL, SimpleType.STRING));
 
         private VariableTypes() {}
     }

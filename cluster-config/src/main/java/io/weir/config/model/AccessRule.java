@@ -97,6 +97,12 @@ public sealed interface AccessRule {
                 || condition instanceof Cel cel && cel.variables().stream().anyMatch(Variables::isOfCertificate));
     }
 
+    /** Whether any condition requires the policy {@code mcp}. */
+    default boolean requiresMcp() {
+        return has(condition ->
+                condition instanceof Cel cel && cel.variables().stream().anyMatch(Variables::isOfMcp));
+    }
+
     /** In one of the groups. */
     static AccessRule groups(List<String> names) {
         return new AnyOf(names.stream().<AccessRule>map(Group::new).toList());

@@ -40,5 +40,10 @@ public record Concurrency(int max, int queue, Duration maxWait) {
             keys = List.copyOf(keys);
             plans = Collections.unmodifiableMap(new LinkedHashMap<>(plans));
         }
+
+        @Override
+        public List<RequestKey> requestKeys() {
+            return keys;
+        }
     }
 }

@@ -28,6 +28,11 @@ public interface Policy {
         return List.of();
     }
 
+    /** The parts of the key that it counts requests by. They are checked against the route. */
+    default List<RequestKey> requestKeys() {
+        return List.of();
+    }
+
     /** Headers that it removes from every response of its routes. */
     default List<String> removedResponseHeaders() {
         return List.of();
@@ -57,6 +62,11 @@ public interface Policy {
         /** A plain token bucket. */
         public RateLimit(String name, RequestKey key, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost) {
             this(name, List.of(key), Allowance.of(ratePerSecond, burst), whenOwnerLost, Map.of(), Cost.ONE, false);
+        }
+
+        @Override
+        public List<RequestKey> requestKeys() {
+            return keys;
         }
 
         public double ratePerSecond() {

@@ -2,9 +2,10 @@ package io.weir.config.model;
 
 /**
  * The request attribute used as a key: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
- * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME} or {@code route} (one key for the whole route).
+ * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME} or {@code route} (one key for the whole route). Limits also take {@code mcp-method} and
+ * {@code mcp-tool}, with or without a name, and then apply only to the requests that have such a method or tool.
  *
- * @param name the header, cookie, parameter or claim; empty for other kinds
+ * @param name the header, cookie, parameter, claim, method or tool; empty for other kinds
  */
 public record RequestKey(Kind kind, String name) {
     public enum Kind {
@@ -15,7 +16,9 @@ public record RequestKey(Kind kind, String name) {
         PATH,
         CLAIM,
         ROUTE,
-        COOKIE
+        COOKIE,
+        MCP_METHOD,
+        MCP_TOOL
     }
 
     /** Whether the key requires an authenticated consumer. */
@@ -23,9 +26,14 @@ public record RequestKey(Kind kind, String name) {
         return kind == Kind.CONSUMER || kind == Kind.CLAIM;
     }
 
+    /** Whether the key requires the policy {@code mcp}. */
+    public boolean requiresMcp() {
+        return kind == Kind.MCP_METHOD || kind == Kind.MCP_TOOL;
+    }
+
     @Override
     public String toString() {
-        String word = kind.name().toLowerCase(java.util.Locale.ROOT);
+        String word = kind.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
         return name.isEmpty() ? word : word + ":" + name;
     }
 

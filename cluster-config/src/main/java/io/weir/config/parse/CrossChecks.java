@@ -2,7 +2,6 @@ package io.weir.config.parse;
 
 import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.Api;
-import io.weir.config.model.Concurrency;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
@@ -239,11 +238,21 @@ final class CrossChecks {
             if (policy instanceof Policy.Authorize authorize) {
                 checkCertificate(authorize, taker);
             }
-            if (policy instanceof Policy.RateLimit limit) {
-                limit.keys().forEach(key -> checkPath(key, "\"" + name + "\"", taker));
-            } else if (policy instanceof Concurrency.PerKey limit) {
-                limit.keys().forEach(key -> checkPath(key, "\"" + name + "\"", taker));
-            }
+            policy.requestKeys().forEach(key -> checkPath(key, "\"" + name + "\"", taker));
+            checkMcp(policy, taker, byName);
+        }
+    }
+
+    private void checkMcp(Policy policy, Routable taker, Map<String, Policy> byName) {
+        boolean needed = policy instanceof Policy.Authorize authorize
+                ? authorize.rule().requiresMcp()
+                : policy.requestKeys().stream().anyMatch(RequestKey::requiresMcp);
+        if (needed
+                && named(taker.policies, byName).stream()
+                        .noneMatch(other -> PolicyKind.of(other).has(PolicyKind.Rule.READS_MCP))) {
+            String message =
+                    "\"" + policy.name() + "\" depends on the MCP method or tool, but no policy here reads them";
+            mistakes.add(taker.policiesAt, message, "an mcp policy as well");
         }
     }
 

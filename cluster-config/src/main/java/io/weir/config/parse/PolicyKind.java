@@ -47,7 +47,9 @@ public record PolicyKind<P extends Policy>(
         /** Can change response bodies. Its {@code toString} becomes part of cache keys and entity tags. */
         CHANGES_BODIES,
         /** Responses depend on its settings in another way. Its {@code toString} becomes part of cache keys. */
-        VARIES_RESPONSES
+        VARIES_RESPONSES,
+        /** Provides the variables and keys of MCP to the other policies of its route. */
+        READS_MCP
     }
 
     /** Found with {@link ServiceLoader}. */

@@ -56,11 +56,11 @@ public final class RateLimitReader {
     }
 
     static List<RequestKey> keys(MappingReader fields) {
-        List<RequestKey> keys = fields.oneOrMore("key", ValueParsers.KEY, ValueParsers::requestKey);
+        List<RequestKey> keys = fields.oneOrMore("key", ValueParsers.LIMIT_KEY, ValueParsers::requestKey);
         if (!fields.has("key")
                 || fields.json("key") instanceof SyntaxNode.Sequence list
                         && list.items().isEmpty()) {
-            fields.missing("key", ValueParsers.KEY);
+            fields.missing("key", ValueParsers.LIMIT_KEY);
         } else if (Set.copyOf(keys).size() < keys.size()) {
             fields.mistake("key", "has a part twice", "each part once");
         }

@@ -209,11 +209,12 @@ final class UpstreamReader {
                 : Optional.empty();
     }
 
-    /** Excludes {@code route}, which would send all requests of a route to one endpoint. */
+    /** Excludes {@code route}, which would send all requests of a route to one endpoint, and the keys that only limits take. */
     static Optional<RequestKey> upstreamKey(MappingReader fields, String field) {
         return fields.value(
                 field,
-                text -> ValueParsers.requestKey(text).filter(key -> key.kind() != RequestKey.Kind.ROUTE),
+                text -> ValueParsers.requestKey(text)
+                        .filter(key -> key.kind() != RequestKey.Kind.ROUTE && !key.requiresMcp()),
                 "consumer, address, header:NAME, cookie:NAME, query:NAME or path:PARAMETER");
     }
 

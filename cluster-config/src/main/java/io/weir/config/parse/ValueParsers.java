@@ -25,6 +25,8 @@ import java.util.regex.Pattern;
  */
 public final class ValueParsers {
     /** Excludes groups of more than four digits, which only the JDK accepts. */
+    private static final Pattern MCP_NAME = Pattern.compile("[\\w./:-]{1,256}");
+
     private static final Pattern V6_CHARACTERS = Pattern.compile("(?!.*[0-9a-fA-F]{5})[0-9a-fA-F:.]{2,45}");
 
     public static final String SCOPE = "a scope (visible ASCII without quotes or backslashes)";
@@ -39,6 +41,8 @@ public final class ValueParsers {
     public static final String INSTANT = "a date or a time in UTC, e.g. 2027-01-31 or 2027-01-31T12:00:00Z";
     public static final String KEY =
             "consumer, address, route, header:NAME, cookie:NAME, query:NAME, path:PARAMETER or claim:NAME";
+    public static final String LIMIT_KEY =
+            KEY + "; with an mcp policy also mcp-method, mcp-method:NAME, mcp-tool or mcp-tool:NAME";
     public static final String SECRET = "file:PATH or env:NAME";
     public static final String TRUTH = "true or false";
 
@@ -258,6 +262,8 @@ public final class ValueParsers {
             return switch (text) {
                 case "consumer" -> Optional.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
                 case "address" -> Optional.of(new RequestKey(RequestKey.Kind.ADDRESS, ""));
+                case "mcp-method" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_METHOD, ""));
+                case "mcp-tool" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_TOOL, ""));
                 case "route" -> Optional.of(new RequestKey(RequestKey.Kind.ROUTE, ""));
                 default -> Optional.empty();
             };
@@ -269,6 +275,9 @@ public final class ValueParsers {
             case "query" -> queryName(name).map(query -> new RequestKey(RequestKey.Kind.QUERY, query));
             case "path" ->
                 PathPattern.parameterName(name).map(parameter -> new RequestKey(RequestKey.Kind.PATH, parameter));
+            case "mcp-method" ->
+                matching(MCP_NAME, name).map(method -> new RequestKey(RequestKey.Kind.MCP_METHOD, method));
+            case "mcp-tool" -> matching(MCP_NAME, name).map(tool -> new RequestKey(RequestKey.Kind.MCP_TOOL, tool));
             case "claim" -> claim(name).map(claim -> new RequestKey(RequestKey.Kind.CLAIM, claim));
             default -> Optional.empty();
         };

@@ -7,7 +7,9 @@ import io.weir.node.auth.decide.AccessCondition;
 import io.weir.node.protection.DenyFilter;
 import io.weir.node.state.CoreModule.CoreGateway;
 import io.weir.node.state.CoreModule.CoreRoute;
+import io.weir.node.state.McpCall;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** Makes the filters of authentication and authorization for one configuration. Routes share them. Confined to the thread that compiles it. */
 public final class AuthFilters {
@@ -30,7 +33,7 @@ public final class AuthFilters {
     private final Map<String, AccessCondition> decisions = new HashMap<>();
 
     /** By the names of the rule and of the policy that identifies the caller. */
-    private final Map<List<String>, Filter> authorize = new HashMap<>();
+    private final Map<List<String>, AuthorizeFilter> authorize = new HashMap<>();
 
     private final Map<Set<String>, Optional<Filter>> withholding = new HashMap<>();
     private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
@@ -94,7 +97,15 @@ public final class AuthFilters {
                 : Optional.empty();
     }
 
-    Filter authorize(Policy.Authorize policy, CoreRoute route) {
+    /** Decides whether the route's authorize policies would let the caller of a request make an MCP call. */
+    public BiPredicate<FilterContext, McpCall> mcpAccess(CoreRoute route) {
+        List<AuthorizeFilter> rules = gateway.policies(route.policies(), Policy.Authorize.class).stream()
+                .map(policy -> authorize(policy, route))
+                .toList();
+        return (exchange, call) -> rules.stream().allMatch(rule -> rule.wouldAllow(exchange, call));
+    }
+
+    AuthorizeFilter authorize(Policy.Authorize policy, CoreRoute route) {
         AccessCondition decision = decisions.computeIfAbsent(policy.name(), name -> AccessCondition.of(policy.rule()));
         Optional<Policy.Authenticate> who = gateway.policies(route.policies(), Policy.Authenticate.class).stream()
                 .findFirst();

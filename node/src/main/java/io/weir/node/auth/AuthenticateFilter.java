@@ -8,6 +8,8 @@ import io.weir.node.auth.Authenticator.Result;
 import io.weir.node.auth.IdentityHeaders.IdentityHeaderTemplates;
 import io.weir.node.auth.decide.CredentialRequirement;
 import io.weir.node.auth.decide.CredentialRequirement.State;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.DenialFormat;
 import io.weir.node.state.StalenessGuard;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
@@ -18,6 +20,7 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -392,9 +395,16 @@ public final class AuthenticateFilter implements Filter {
             challenges.add(authenticators[i].challenge(results[i] instanceof Result.InvalidCredential));
         }
         challenges.remove("");
-        challenges.forEach(challenge -> exchange.response().addHeader("WWW-Authenticate", challenge));
+        sendChallenges(exchange, challenges);
         if (!wanted.isEmpty()) {
             exchange.response().addHeader("Accept-Signature", wanted);
+        }
+    }
+
+    static void sendChallenges(FilterContext exchange, Collection<String> challenges) {
+        DenialFormat format = CoreContext.of(exchange).attached(DenialFormat.class);
+        for (String challenge : format == null ? challenges : format.challenges(challenges)) {
+            exchange.response().addHeader("WWW-Authenticate", challenge);
         }
     }
 }

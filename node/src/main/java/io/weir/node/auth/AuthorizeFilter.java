@@ -8,6 +8,8 @@ import io.weir.node.auth.decide.AccessSubject;
 import io.weir.node.auth.decide.ClientCertificateNames;
 import io.weir.node.auth.decide.Glob;
 import io.weir.node.auth.decide.Ternary;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.McpCall;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -64,7 +66,7 @@ public final class AuthorizeFilter implements Filter {
             if (begun != null) {
                 return begun;
             }
-            challenges.forEach(challenge -> exchange.response().addHeader("WWW-Authenticate", challenge));
+            AuthenticateFilter.sendChallenges(exchange, challenges);
             exchange.deny(AuthenticateFilter.UNAUTHENTICATED);
         } else {
             askForScopes(exchange, subject);
@@ -76,6 +78,13 @@ public final class AuthorizeFilter implements Filter {
             exchange.deny(FORBIDDEN);
         }
         return Outcome.RESPONDED;
+    }
+
+    /** Whether the caller of this request could make that call. */
+    boolean wouldAllow(FilterContext exchange, McpCall call) {
+        RequestSubject subject = new RequestSubject(exchange, exchange.identity(), hidden);
+        subject.assumed = call;
+        return decision.evaluate(subject) == Ternary.YES;
     }
 
     private boolean couldAuthenticate(RequestSubject subject) {
@@ -92,11 +101,10 @@ public final class AuthorizeFilter implements Filter {
                 : Set.of();
         if (!needed.isEmpty()) {
             exchange.log().denialReason(DenialReason.INSUFFICIENT_SCOPE);
-            exchange.response()
-                    .addHeader(
-                            "WWW-Authenticate",
-                            "Bearer realm=\"weir\", error=\"insufficient_scope\", scope=\"" + String.join(" ", needed)
-                                    + "\"");
+            AuthenticateFilter.sendChallenges(
+                    exchange,
+                    List.of("Bearer realm=\"weir\", error=\"insufficient_scope\", scope=\"" + String.join(" ", needed)
+                            + "\""));
         }
     }
 
@@ -105,6 +113,9 @@ public final class AuthorizeFilter implements Filter {
         private final FilterContext exchange;
         private final @Nullable Identity identity;
         private final HeaderName[] hidden;
+
+        /** A call that is judged in place of the request's own. */
+        private @Nullable McpCall assumed;
 
         /** @param hidden identity headers, which rules must not see */
         RequestSubject(FilterContext exchange, @Nullable Identity identity, HeaderName[] hidden) {
@@ -167,7 +178,7 @@ public final class AuthorizeFilter implements Filter {
 
         @Override
         public String method() {
-            Method method = exchange.head().method();
+            Method method = assumed == null ? exchange.head().method() : Method.POST;
             return method == Method.OTHER ? exchange.head().methodText() : method.name();
         }
 
@@ -187,6 +198,12 @@ public final class AuthorizeFilter implements Filter {
             if (Variables.isOfCertificate(variable)) {
                 X509Certificate certificate = certificate();
                 return certificate == null ? null : ofCertificate(variable, certificate);
+            }
+            if (Variables.isOfMcp(variable)) {
+                McpCall call = assumed == null ? CoreContext.of(exchange).attached(McpCall.class) : assumed;
+                return call == null
+                        ? null
+                        : Unicode.normalize(variable.equals(Variables.MCP_TOOL) ? call.tool() : call.method());
             }
             RequestHead head = exchange.head();
             return switch (variable) {

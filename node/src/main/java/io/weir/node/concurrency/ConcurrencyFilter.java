@@ -85,6 +85,9 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
+        if (!KeyReader.apply(keys, exchange)) {
+            return Outcome.CONTINUE;
+        }
         Limit limit = limitOf(exchange);
         Concurrency terms = limit.terms();
         boolean onHold = limit.table().isOnHold();
@@ -148,7 +151,9 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
         Limit limit = limitOf(exchange);
         Concurrency terms = limit.terms();
-        if (limit.table().isOnHold()) {
+        if (!KeyReader.apply(keys, exchange)) {
+            note.accept("does not count this request");
+        } else if (limit.table().isOnHold()) {
             note.accept("waits until the hold ends");
         } else if (terms != null) {
             note.accept(terms.isAdaptive() ? "adaptive concurrency limit" : "at most " + terms.max() + " at a time");

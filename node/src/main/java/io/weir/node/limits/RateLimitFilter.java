@@ -62,6 +62,9 @@ public final class RateLimitFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
+        if (!appliesTo(exchange)) {
+            return Outcome.CONTINUE;
+        }
         Scratch scratch = SCRATCH.get();
         scratch.key.clear();
         for (KeyReader key : keys) {
@@ -81,6 +84,10 @@ public final class RateLimitFilter implements Filter {
             scratch.key.add(array, start, end);
         }
         return admit(exchange, scratch.key.array(), 0, scratch.key.length(), scratch.response);
+    }
+
+    public boolean appliesTo(FilterContext exchange) {
+        return KeyReader.apply(keys, exchange);
     }
 
     /** The bytes that {@link #onRequest} counts the request under. */

@@ -102,6 +102,10 @@ public final class DryFilters {
     }
 
     private Filter.Outcome limit(RateLimitFilter filter, Entry entry, FilterContext exchange) {
+        if (!filter.appliesTo(exchange)) {
+            entry.note = "does not count this request";
+            return Filter.Outcome.CONTINUE;
+        }
         Policy.RateLimit written = (Policy.RateLimit) entry.policy.orElseThrow();
         ConsumerPlan caller = exchange.consumer();
         Policy.RateLimit policy = caller == null ? written : written.forPlan(caller.plan());

@@ -5,6 +5,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HeaderEditMerger;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.StaticFiles;
 import io.weir.node.auth.AuthFilters;
@@ -146,6 +147,13 @@ final class FilterChain implements CoreModule.CoreGateway {
 
     Filter[] filters(RouteFilters route) {
         return chains.computeIfAbsent(factories.filters(route), same -> same.toArray(Filter[]::new));
+    }
+
+    /** The routes that these policies add beside theirs. */
+    List<CoreModule.SideRoute> sideRoutes(Route.Match match, List<String> names) {
+        return factories.sideRoutes.stream()
+                .flatMap(factory -> factory.apply(match, names).stream())
+                .toList();
     }
 
     RouteInspector inspector(List<RouteTable.RouteSpec> specs, List<RoutePlan> plans) {

@@ -1,6 +1,7 @@
 package io.weir.node.routing;
 
 import io.weir.config.model.Policy;
+import io.weir.config.model.Route;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.CoreModule.CoreRoute;
 import io.weir.policy.api.Filter;
@@ -31,6 +32,8 @@ final class FilterFactories implements CoreModule.CoreFilters {
     final IdentityHashMap<Filter, Policy> owners = new IdentityHashMap<>();
 
     private final Set<Class<?>> types = new HashSet<>();
+
+    final List<BiFunction<Route.Match, List<String>, Optional<CoreModule.SideRoute>>> sideRoutes = new ArrayList<>();
 
     @Override
     public <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory) {
@@ -66,6 +69,11 @@ final class FilterFactories implements CoreModule.CoreFilters {
     @Override
     public void none(Class<? extends Policy> type) {
         types.add(type);
+    }
+
+    @Override
+    public void besideRoutes(BiFunction<Route.Match, List<String>, Optional<CoreModule.SideRoute>> factory) {
+        sideRoutes.add(factory);
     }
 
     private <P extends Policy> void ofPolicies(

@@ -24,6 +24,7 @@ import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.node.routing.decide.SentPathGuards;
 import io.weir.node.routing.decide.VersionSelector;
+import io.weir.node.state.CoreModule.SideRoute;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
@@ -47,6 +48,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +89,9 @@ final class RouteCompiler {
     private final Map<GuardedRoute, GuardedRoute> guardedAlike = new HashMap<>();
     private final Map<Action, WeightedTargets> targets = new HashMap<>();
 
+    /** By their conditions, of which the first is kept. Each has its full name. */
+    private final Map<Match, SideRoute> sideRoutes = new LinkedHashMap<>();
+
     /** A cache key: most routes share one of a few combinations. */
     private record Guarding(List<String> policies, Action action) {}
 
@@ -107,6 +112,7 @@ final class RouteCompiler {
     CompiledRouting compile(@Nullable CompiledRouting previous) {
         document.routes().forEach(this::add);
         document.apis().forEach(this::add);
+        sideRoutes.values().forEach(this::add);
         plans.replaceAll(this::withSecrets);
         Lookup lookup = previous != null && previous.lookup.specs.equals(specs)
                 ? previous.lookup.with(guarded)
@@ -192,6 +198,7 @@ final class RouteCompiler {
 
     private void add(Route route) {
         guard.check();
+        noteSideRoutes(route.name(), route.match(), route.policies());
         specs.add(RouteSpec.of(route.match(), plans.size()));
         if (route.action() instanceof Action.Split split) {
             add(route, split);
@@ -210,6 +217,33 @@ final class RouteCompiler {
             noteAsSent(route.policies(), route.action());
             addPlan(route);
         }
+    }
+
+    private void noteSideRoutes(String owner, Match match, List<String> policies) {
+        for (SideRoute side : chain.sideRoutes(match, policies)) {
+            sideRoutes.putIfAbsent(side.match(), new SideRoute(owner + "/" + side.name(), side.match(), side.filter()));
+        }
+    }
+
+    private void add(SideRoute side) {
+        specs.add(RouteSpec.of(side.match(), plans.size()));
+        guarded.add(GuardedRoute.local(Set.of(), chain.opensAll()));
+        plans.add(new RoutePlan(
+                plans.size(),
+                side.name(),
+                side.match().path(),
+                new Filter[] {side.filter()},
+                new Action.Respond(200, "", "text/plain"),
+                WeightedTargets.NONE,
+                Optional.empty(),
+                FieldEdits.NONE,
+                FieldEdits.NONE,
+                Map.of(),
+                NO_LINES,
+                RouteTable.parameterNames(side.match().path()),
+                null,
+                null,
+                SecretHeaders.NONE));
     }
 
     /** Each branch gets a plan. The table finds the first, so that one has the path rules of all upstreams. */
@@ -298,6 +332,7 @@ final class RouteCompiler {
             }
             List<String> policies = Stream.concat(api.policies().stream(), version.policies().stream())
                     .toList();
+            noteSideRoutes(api.name() + "/" + version.name(), match(api, pathPattern(api, version)), policies);
             guard(policies, version.to());
             if (version.adapt().isEmpty()) {
                 noteAsSent(policies, version.to());

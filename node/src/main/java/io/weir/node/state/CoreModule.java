@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import io.weir.config.model.Route;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.Stage;
@@ -43,7 +44,18 @@ public interface CoreModule extends PolicyModule {
 
         /** Declares that such policies need no filter, because they are merged into the header edits of a route. */
         void none(Class<? extends Policy> type);
+
+        /** Asked for every route and version of an API, with its conditions and the names of its policies. */
+        void besideRoutes(BiFunction<Route.Match, List<String>, Optional<SideRoute>> factory);
     }
+
+    /**
+     * A route that a policy adds beside its own. It has no policies. A configured route with the same conditions wins.
+     *
+     * @param name follows that of the policy's route, after a slash
+     * @param filter responds to every request
+     */
+    record SideRoute(String name, Route.Match match, Filter filter) {}
 
     /** A route, or a version of an API. */
     interface CoreRoute {

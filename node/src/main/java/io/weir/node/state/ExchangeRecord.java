@@ -74,6 +74,10 @@ public class ExchangeRecord implements FilterContext.Log {
 
     public @Nullable String cache;
     public @Nullable String operation;
+
+    /** Null unless the policy {@code mcp} has read the request. */
+    public @Nullable McpCall mcpCall;
+
     public @Nullable String coding;
     public long plainBytes;
     public long codedBytes;
@@ -149,8 +153,11 @@ public class ExchangeRecord implements FilterContext.Log {
                 && (reset == Reset.UPSTREAM_CLOSED || reset == Reset.UPSTREAM_TIMEOUT || reset == Reset.GATEWAY);
     }
 
-    /** The status, or the equivalent of a gRPC code; 502 for a response that was cut off. */
+    /** The status, or the equivalent of a gRPC code or of a denied MCP call; 502 for a response that was cut off. */
     public int effectiveStatus() {
+        if (mcpCall != null && problem != null && status == 200) {
+            return problem.status();
+        }
         return isCutOff() ? 502 : grpcCode == null || status != 200 ? status : grpcCode.httpStatus();
     }
 
@@ -185,6 +192,7 @@ public class ExchangeRecord implements FilterContext.Log {
         traceExported = false;
         cache = null;
         operation = null;
+        mcpCall = null;
         coding = null;
         plainBytes = 0;
         codedBytes = 0;
@@ -241,7 +249,8 @@ public class ExchangeRecord implements FilterContext.Log {
 
     /** Gives every 401 and 403 a reason. */
     public void completeDenialReason() {
-        if (denialReason != null || status != 401 && status != 403) {
+        int meant = mcpCall == null ? status : effectiveStatus();
+        if (denialReason != null || meant != 401 && meant != 403) {
             return;
         }
         if (problemType != null) {

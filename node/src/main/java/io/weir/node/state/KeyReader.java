@@ -48,6 +48,24 @@ public final class KeyReader {
         return (int) range;
     }
 
+    /** Whether a limit with these keys counts the request. One with a key of MCP counts only the calls that have that key. */
+    public static boolean apply(KeyReader[] keys, FilterContext exchange) {
+        for (KeyReader reader : keys) {
+            if (reader.key.requiresMcp()) {
+                String found = reader.mcpName(exchange);
+                if (reader.key.name().isEmpty() ? found.isEmpty() : !found.equals(reader.key.name())) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private String mcpName(FilterContext exchange) {
+        McpCall call = CoreContext.of(exchange).attached(McpCall.class);
+        return call == null ? "" : key.kind() == RequestKey.Kind.MCP_TOOL ? call.tool() : call.method();
+    }
+
     /** The array that {@link #range} points into; not to be modified. */
     public byte[] array(FilterContext exchange) {
         return switch (key.kind()) {
@@ -60,6 +78,7 @@ public final class KeyReader {
             case HEADER, COOKIE, QUERY, PATH -> exchange.head().buffer();
             case CLAIM -> claim(exchange);
             case ROUTE -> routeKey;
+            case MCP_METHOD, MCP_TOOL -> mcpName(exchange).getBytes(StandardCharsets.UTF_8);
         };
     }
 
@@ -71,7 +90,7 @@ public final class KeyReader {
     public long range(FilterContext exchange, byte[] array) {
         return switch (key.kind()) {
             case CONSUMER, ADDRESS, ROUTE -> array.length;
-            case CLAIM -> array.length == 0 ? NONE : array.length;
+            case CLAIM, MCP_METHOD, MCP_TOOL -> array.length == 0 ? NONE : array.length;
             case HEADER -> headerRange(exchange.head());
             case COOKIE -> cookieRange(exchange.head());
             case QUERY -> {

@@ -214,7 +214,7 @@ final class LoopRecorder implements TrafficRecorder {
         if (exchange.grpcCode != null) {
             calls.of(method(exchange)).add(exchange);
         }
-        if (exchange.operation != null) {
+        if (exchange.operation != null && exchange.mcpCall == null) {
             operations.of(exchange.operation).add(exchange);
         }
         if (exchange.coding != null) {

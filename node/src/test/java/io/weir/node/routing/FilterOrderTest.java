@@ -42,7 +42,8 @@ class FilterOrderTest {
               - { name: route-limit, rate-limit: { key: route, rate: 5/s } }
               - { name: concurrency, concurrency: { key: address, max: 5 } }
               - { name: ext-authz, ext-authz: { upstream: u } }
-              - { name: authorize, authorize: { group: gold } }
+              - { name: authorize, authorize: { cel: "mcp.tool != 'drop'" } }
+              - { name: mcp, mcp: {} }
               - { name: authenticate, authenticate: { any-of: [{ api-key: { query: key } }] } }
               - { name: csrf, csrf: {} }
               - { name: websocket, websocket: {} }
@@ -112,10 +113,10 @@ class FilterOrderTest {
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
-                                + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter ExtAuthzFilter"
+                                + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter McpFilter AuthorizeFilter ExtAuthzFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
-                                + " FaultFilter StickyFilter");
+                                + " FaultFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
                 .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");

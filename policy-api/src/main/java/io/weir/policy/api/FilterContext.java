@@ -126,7 +126,7 @@ public interface FilterContext {
 
         void cache(String outcome);
 
-        /** A GraphQL operation, such as {@code query Orders}. */
+        /** A GraphQL operation, such as {@code query Orders}, or an MCP call, such as {@code tools/call search}. */
         void operation(String operation);
 
         /** The content coding of the response, and its size before and after compression. */

@@ -16,6 +16,8 @@ public enum Stage {
     /** Checks that need no identity: address, sizes, WebSocket, CSRF. */
     PROTECT,
     AUTHENTICATE,
+    /** Reads the call of an MCP client, by which the later stages decide. */
+    MCP,
     AUTHORIZE,
     RATE_LIMIT,
     DECOMPRESS,
@@ -42,5 +44,7 @@ public enum Stage {
     MODELS,
     /** Sees the body that the backend will get. */
     BUDGET,
+    /** After all that may store a response, so that none sees an unfiltered list of tools. */
+    MCP_TOOLS,
     STICKY_SESSION
 }

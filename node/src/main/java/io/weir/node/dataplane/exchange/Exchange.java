@@ -12,7 +12,9 @@ import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.upstream.BoundConnections;
+import io.weir.node.state.DenialFormat;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.McpCall;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.state.RoutePlan;
@@ -559,6 +561,12 @@ public final class Exchange {
             replyToCall(problem.status(), problem.title() + detail);
             return;
         }
+        DenialFormat format = context.attached(DenialFormat.class);
+        DenialFormat.Response formatted = format == null ? null : format.response(problem);
+        if (formatted != null) {
+            reply(formatted.status(), formatted.contentType(), formatted.body());
+            return;
+        }
         Routing routing = (snapshot.revision() > 0 ? snapshot : loop.snapshots().current()).routing();
         Routing.ErrorPage page =
                 progress.background ? null : routing.errorPage(context, record.route, progress.decided, problem);
@@ -665,6 +673,7 @@ public final class Exchange {
         record.protocol = context.protocol();
         record.tls = context.tls();
         record.grpcCode = call.code();
+        record.mcpCall = context.attached(McpCall.class);
         record.callTarget = changes.ownTarget;
         record.requestId = requestId.bytes();
         record.requestIdLength = requestId.length();

@@ -30,6 +30,7 @@ public final class SentPathGuards {
     private static final Set<String> IGNORE_PATH = Set.of(
             "rate-limit",
             "concurrency",
+            "mcp",
             "address",
             "maintenance",
             "request-limits",

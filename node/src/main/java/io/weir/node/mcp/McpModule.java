@@ -1,0 +1,100 @@
+package io.weir.node.mcp;
+
+import io.weir.config.model.Credential;
+import io.weir.config.model.Policy;
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.node.auth.AuthFilters;
+import io.weir.node.browser.decide.BrowserPolicy;
+import io.weir.node.browser.decide.CorsRules;
+import io.weir.node.state.CoreModule;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.Stage;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The policy {@code mcp}. */
+public final class McpModule implements CoreModule {
+    private static final int MAX_WAITING = 256;
+
+    /** They would change a call after it was judged, or give one caller's response to another. */
+    private static final Set<String> CONFLICTING = Set.of("cache", "decompress", "grpc-web", "transcode", "transform");
+
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                        "mcp",
+                        McpPolicy.class,
+                        "a mapping such as { scopes: [tools] }, or {}",
+                        McpPolicy::read,
+                        Rule.GUARDS,
+                        Rule.ONCE_PER_ROUTE,
+                        Rule.NEEDS_UPSTREAM,
+                        Rule.READS_MCP)
+                .checkRoutes(McpModule::check));
+    }
+
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        BoundedWork workers = gateway.workers(MAX_WAITING);
+        filters.withRoute(
+                Stage.PROTECT,
+                McpPolicy.class,
+                (policy, route) -> new McpOriginFilter(
+                        first(gateway, route.policies(), BrowserPolicy.Cors.class)
+                                .map(CorsRules::new),
+                        !route.hosts().isEmpty(),
+                        ResourceMetadata.of(policy, gateway.policies(route.policies(), Policy.class))));
+        filters.perPolicy(Stage.MCP, McpPolicy.class, policy -> new McpFilter(policy.maxBytes(), workers));
+        filters.optional(Stage.MCP_TOOLS, route -> toolLists(gateway, route, workers));
+        filters.besideRoutes((match, names) -> first(gateway, names, McpPolicy.class)
+                .flatMap(policy -> ResourceMetadata.of(policy, gateway.policies(names, Policy.class)))
+                .map(metadata -> new SideRoute("resource-metadata", metadata.beside(match), metadata)));
+    }
+
+    /** Without a rule on the call, a caller who gets the list may use all of it. */
+    private static Optional<Filter> toolLists(CoreGateway gateway, CoreRoute route, BoundedWork workers) {
+        return first(gateway, route.policies(), McpPolicy.class)
+                .filter(policy -> gateway.policies(route.policies(), Policy.Authorize.class).stream()
+                        .anyMatch(authorize -> authorize.rule().requiresMcp()))
+                .map(policy -> new ToolListFilter(
+                        gateway.service(AuthFilters.class).mcpAccess(route), policy.maxBytes(), workers));
+    }
+
+    private static <P extends Policy> Optional<P> first(CoreGateway gateway, List<String> names, Class<P> type) {
+        List<P> found = gateway.policies(names, type);
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.get(0));
+    }
+
+    private static void check(McpPolicy policy, PolicyKind.RouteCheck route) {
+        String owner = "\"" + policy.name() + "\"";
+        Stream.concat(route.policies().stream(), route.backendPolicies().stream())
+                .map(other -> PolicyKind.of(other).word())
+                .filter(CONFLICTING::contains)
+                .distinct()
+                .forEach(kind -> route.mistake(owner + " cannot be combined with " + kind, "a route without " + kind));
+        for (Policy other : route.policies()) {
+            if (other instanceof Policy.Authenticate authenticate
+                    && authenticate.requirement().credentials().stream().anyMatch(McpModule::acceptsAnyAudience)) {
+                route.mistake(
+                        "\"" + other.name() + "\" accepts tokens that were issued for other servers, which MCP forbids",
+                        "an audience, usually the URL of the MCP server");
+            }
+        }
+        if ((policy.resource().isPresent() || policy.scopes().isPresent())
+                && ResourceMetadata.of(policy, route.policies()).isEmpty()) {
+            route.mistake(
+                    owner + " has resource or scopes, but no authorization server is known",
+                    "authorization-servers, or an authenticate policy for bearer tokens whose issuer is a URL");
+        }
+    }
+
+    private static boolean acceptsAnyAudience(Credential credential) {
+        return credential instanceof Credential.Jwt jwt && jwt.audience().isEmpty()
+                || credential instanceof Credential.Introspection introspection
+                        && introspection.audience().isEmpty();
+    }
+}
