@@ -69,7 +69,9 @@ final class BudgetFilter implements Filter {
         CoreContext exchange = CoreContext.of(context);
         McpCall call = exchange.attached(McpCall.class);
         if (call != null) {
-            return call.tool().isEmpty() ? Outcome.CONTINUE : onTool(exchange, call.tool());
+            return call.tool().isEmpty() || !KeyReader.apply(keys, exchange)
+                    ? Outcome.CONTINUE
+                    : onTool(exchange, call.tool());
         }
         ModelApi api = ModelApi.of(exchange.request());
         if (api == null) {

@@ -27,6 +27,11 @@ public record BudgetPolicy(
         Set<String> allowed,
         int maxBody)
         implements Policy {
+    @Override
+    public List<RequestKey> requestKeys() {
+        return keys;
+    }
+
     long amountOf(String plan) {
         return plans.getOrDefault(plan, amount);
     }

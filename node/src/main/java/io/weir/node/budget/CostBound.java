@@ -69,7 +69,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded) {
         }
         request.parts().stream().filter(part -> !PLAIN_PARTS.contains(part)).forEach(unbounded::add);
         // A token has at least one byte.
-        long input = sent.bytes().length + TEMPLATE_TOKENS + (hasTools ? TOOL_TOKENS : 0);
+        long input = (long) sent.bytes().length + TEMPLATE_TOKENS + (hasTools ? TOOL_TOKENS : 0);
         if (price.maxInput() > 0 && api != ModelApi.EMBEDDINGS) {
             input = unbounded.removeIf(HIDDEN_INPUT::contains) ? price.maxInput() : Math.min(input, price.maxInput());
         }

@@ -2,7 +2,9 @@ package io.weir.node.mcp;
 
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.McpCall;
+import io.weir.node.state.Spending;
 import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
@@ -25,6 +27,7 @@ final class McpFilter implements Filter {
     static final Problem BUSY = Problem.of(503, "overloaded", "The gateway is overloaded")
             .withDetail("Too many large messages are being read.");
 
+    private static final Spending.Spend ONE_CALL = new Spending.Spend(1, 0, 0, 0, 0, 0);
     private static final HeaderName METHOD = HeaderName.loose("mcp-method");
     private static final HeaderName NAME = HeaderName.loose("mcp-name");
     private static final Problem NOT_JSON = Problem.of(415, "unsupported-media-type", "Unsupported media type")
@@ -35,8 +38,10 @@ final class McpFilter implements Filter {
 
     private final int maxBytes;
     private final BoundedWork workers;
+    private final Spending spending;
 
-    McpFilter(int maxBytes, BoundedWork workers) {
+    McpFilter(int maxBytes, BoundedWork workers, Spending spending) {
+        this.spending = spending;
         this.maxBytes = maxBytes;
         this.workers = workers;
     }
@@ -85,14 +90,26 @@ final class McpFilter implements Filter {
                 : exchange.deny(BUSY);
     }
 
-    private static Outcome admit(FilterContext exchange, McpMessage message) {
+    private Outcome admit(FilterContext exchange, McpMessage message) {
         JsonRpc.of(exchange).respondTo(message.id());
         Problem problem = message.problem();
         if (problem == null) {
             attach(exchange, message.call());
+            count(CoreContext.of(exchange), message.call().tool());
             problem = message.mismatch(values(exchange.head(), METHOD), values(exchange.head(), NAME));
         }
         return problem == null ? Outcome.CONTINUE : exchange.deny(problem);
+    }
+
+    private void count(CoreContext exchange, String tool) {
+        if (!tool.isEmpty()) {
+            exchange.onEnd(() -> {
+                ConsumerPlan consumer = exchange.consumer();
+                if (exchange.timesSent() > 0) {
+                    spending.add(consumer == null ? "" : consumer.name(), Spending.TOOL + tool, ONE_CALL);
+                }
+            });
+        }
     }
 
     private static void attach(FilterContext exchange, McpCall call) {

@@ -8,6 +8,7 @@ import io.weir.node.auth.AuthFilters;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.CorsRules;
 import io.weir.node.state.CoreModule;
+import io.weir.node.state.Spending;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
@@ -48,7 +49,10 @@ public final class McpModule implements CoreModule {
                                 .map(CorsRules::new),
                         !route.hosts().isEmpty(),
                         ResourceMetadata.of(policy, gateway.policies(route.policies(), Policy.class))));
-        filters.perPolicy(Stage.MCP, McpPolicy.class, policy -> new McpFilter(policy.maxBytes(), workers));
+        filters.perPolicy(
+                Stage.MCP,
+                McpPolicy.class,
+                policy -> new McpFilter(policy.maxBytes(), workers, gateway.service(Spending.class)));
         filters.optional(Stage.MCP_TOOLS, route -> toolLists(gateway, route, workers));
         filters.besideRoutes((match, names) -> first(gateway, names, McpPolicy.class)
                 .flatMap(policy -> ResourceMetadata.of(policy, gateway.policies(names, Policy.class)))

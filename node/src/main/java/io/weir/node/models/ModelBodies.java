@@ -75,7 +75,7 @@ public final class ModelBodies {
 
     private static Filter.Outcome go(CoreContext exchange, ModelRequest request, Next then) {
         exchange.attach(request);
-        exchange.log().operation(request.model());
+
         try {
             return then.with(request);
         } catch (ModelRequest.InvalidException e) {
@@ -93,7 +93,6 @@ public final class ModelBodies {
         if (request.bytes() != exchange.body().bytes()) {
             exchange.body().replace(request.bytes());
             exchange.attach(request);
-            exchange.log().operation(request.model());
         }
     }
 }

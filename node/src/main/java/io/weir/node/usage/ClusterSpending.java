@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,6 +46,9 @@ public final class ClusterSpending implements Spending, SpendReports {
     /** Bound the memory of a node that cannot write, and of a report. */
     private static final int MAX_ROWS = 200_000;
 
+    /** Clients choose the names of tools. Further ones of a day count as {@code (other)}. */
+    private static final int MAX_MODELS = 2_000;
+
     private static final int PAGE_ROWS = 5_000;
 
     /** Part of the stored format: the columns of a row are those of {@link Spend}. */
@@ -58,6 +62,7 @@ public final class ClusterSpending implements Spending, SpendReports {
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
     private Map<Place, long[]> pending = new HashMap<>();
     private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+    private final Set<String> models = new HashSet<>();
     private long sweptDay;
 
     private record Entry(String consumer, String model, Spend spend, long second) {}
@@ -111,9 +116,13 @@ public final class ClusterSpending implements Spending, SpendReports {
                 spend.unknown()
             };
             long day = entry.second / DAY_SECONDS;
-            count(new Place(days(day), subject(entry.consumer, entry.model)), counts);
+            if (models.size() < MAX_MODELS) {
+                models.add(entry.model);
+            }
+            String model = models.contains(entry.model) ? entry.model : "(other)";
+            count(new Place(days(day), subject(entry.consumer, model)), counts);
             for (String subject :
-                    new HashSet<>(List.of(subject(entry.consumer, ""), subject("", entry.model), subject("", "")))) {
+                    new HashSet<>(List.of(subject(entry.consumer, ""), subject("", model), subject("", "")))) {
                 count(new Place(minutes(day), subject + '\0' + minute(entry.second)), counts);
             }
         }
@@ -151,6 +160,7 @@ public final class ClusterSpending implements Spending, SpendReports {
         long today = clock.instant().getEpochSecond() / DAY_SECONDS;
         if (sweptDay != today) {
             sweptDay = today;
+            models.clear();
             log.dropExpired(clock.instant());
         }
         Rows[] parts = byTable.entrySet().stream()

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,8 @@ class BudgetOnTheWireTest {
               - name: own
                 budget: { key: route, balance: 0.01, prices: { "m*": { input: 1, cached-input: 0.5, output: 10 }, m-dear: { input: 2, output: 20 } } }
               - { name: team, budget: { key: "header:X-Team", amount: 0.002, per: year } }
+              - { name: mcp, mcp: {} }
+              - { name: tools, budget: { key: route, balance: 1, tools: { search: 0.6, "free-*": 0 } } }
               - name: providers
                 models: { routes: [{ model: m, to: [{ upstream: a }, { upstream: b, model: m-dear, base-path: /other }] }, { model: "m-*", to: b }] }
             routes: [{ name: r, to: a, policies: [%s], retry: { attempts: 2, on: [reset, 503] } }]
@@ -72,8 +75,8 @@ class BudgetOnTheWireTest {
     }
 
     private static WireClient send(WireClient client, String path, String body) {
-        return client.send("POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + body.length() + "\r\n\r\n"
-                + body.replace('\'', '"'));
+        return client.send("POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body.replace('\'', '"'));
     }
 
     private static WireMessage post(TestGateway gateway, String path, String body) {
@@ -219,6 +222,24 @@ class BudgetOnTheWireTest {
         }
     }
 
+    @Test
+    void callsOfToolsHaveAFixedPrice() {
+        try (TestBackend backend = backend(200, "Content-Type: application/json\r\n", "{}");
+                TestGateway gateway = gateway(backend, "mcp, tools");
+                WireClient client = gateway.client()) {
+            UnaryOperator<String> call = tool -> {
+                String body = "{'jsonrpc':'2.0','id':1,'method':'tools/call','params':{'name':'" + tool + "'}}";
+                return send(client, "/mcp", body).answer().body();
+            };
+
+            assertThat(call.apply("search")).isEqualTo("{}");
+            assertThat(call.apply("search")).contains("jsonrpc", "The budget is used up");
+            assertThat(call.apply("free-1")).isEqualTo("{}");
+            assertThat(call.apply("other")).contains("no price for this tool");
+            awaitCharged(600_000);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"429, 0", "500, 0", "529, 0", "504, 1198"})
     void theNextProviderIsTriedAtItsOwnPrice(int status, long costOfFirst) {
@@ -282,7 +303,7 @@ class BudgetOnTheWireTest {
             cached-input     | cached                | cached-input
             own, providers   | team                  | the budget "team" has no prices
             upstream: b      | upstream: c           | "c"
-            to: a,           | to: a, request-headers: { set: { A: { secret: "env:KEY" } } }, | secret headers to all its providers
+            to: a,           | to: a, request-headers: { set: { A: { from: "env:KEY" } } }, | secret headers to all its providers
             """)
     void mistakesAreNamed(String from, String to, String message) {
         String document = DOCUMENT.formatted("a:1", "b:1", "own, providers").replace(from, to);

@@ -196,9 +196,10 @@ public final class SumLedger {
         if (Math.abs(nowNanos - sweptNanos) >= HOLD_NANOS / 10) {
             sweptNanos = nowNanos;
             // An account that is still referred to goes on without credit.
-            for (SumAccount account : accounts.values()) {
+            for (Iterator<SumAccount> all = accounts.values().iterator(); all.hasNext(); ) {
+                SumAccount account = all.next();
                 if (nowNanos - account.usedNanos >= HOLD_NANOS) {
-                    accounts.remove(account.key);
+                    all.remove();
                     rest(account);
                 }
             }

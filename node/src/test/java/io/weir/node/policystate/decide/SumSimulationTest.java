@@ -22,6 +22,7 @@ class SumSimulationTest {
     private static final long MILLIS = 1_000_000;
     private static final long CEILING = 1_000_000;
 
+    @SuppressWarnings("EnumOrdinal")
     private static final class Simulation {
         final SplittableRandom random;
         final boolean faults;
