@@ -1,6 +1,7 @@
 package io.weir.config.change;
 
 import io.weir.config.model.Api;
+import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -15,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Finds the servers that a configuration sends secrets to in headers. */
+/** Finds the servers that a configuration sends secrets to, in headers or as the credentials of upstreams. */
 public final class SecretRecipients {
     private final Map<String, Upstream> upstreams = new HashMap<>();
     private final Map<String, FieldEdits> policies = new HashMap<>();
@@ -26,6 +28,7 @@ public final class SecretRecipients {
      * A secret with all that decides who can read it.
      *
      * @param port of probes, if they have their own
+     * @param credentials those that the secret belongs to, since their settings decide what it grants
      */
     public record Recipient(
             SecretRef secret,
@@ -33,7 +36,8 @@ public final class SecretRecipients {
             String endpoint,
             Optional<Integer> port,
             Optional<String> host,
-            Optional<Upstream.UpstreamTls> tls) {}
+            Optional<Upstream.UpstreamTls> tls,
+            Optional<BackendCredentials> credentials) {}
 
     private SecretRecipients() {}
 
@@ -63,6 +67,7 @@ public final class SecretRecipients {
 
     private void add(Upstream upstream) {
         upstreams.put(upstream.name(), upstream);
+        addCredentials(upstream, upstream.host());
         upstream.health().active().ifPresent(active -> {
             Optional<String> host = active.probe().host().or(upstream::host);
             add(
@@ -82,6 +87,7 @@ public final class SecretRecipients {
             Upstream upstream = upstreams.get(target);
             if (upstream != null) {
                 Optional<String> host = forward.host().or(upstream::host);
+                addCredentials(upstream, host);
                 add(own, upstream, Optional.empty(), host, upstream.tls());
                 for (String name : names) {
                     add(policies.getOrDefault(name, FieldEdits.NONE), upstream, Optional.empty(), host, upstream.tls());
@@ -103,6 +109,25 @@ public final class SecretRecipients {
                         endpoint.id(),
                         port.map(endpoint.probePort()::orElse),
                         host,
-                        tls))));
+                        tls,
+                        Optional.empty()))));
+    }
+
+    /** An upstream without endpoints counts too: they can be registered, and a token URL gets the secret. */
+    private void addCredentials(Upstream upstream, Optional<String> host) {
+        for (SecretRef secret :
+                upstream.credentials().map(BackendCredentials::secrets).orElse(List.of())) {
+            Stream.concat(
+                            Stream.of("the credentials"),
+                            upstream.endpoints().stream().map(endpoint -> endpoint.id()))
+                    .forEach(place -> found.add(new Recipient(
+                            secret,
+                            upstream.name(),
+                            place,
+                            Optional.empty(),
+                            host,
+                            upstream.tls(),
+                            upstream.credentials())));
+        }
     }
 }

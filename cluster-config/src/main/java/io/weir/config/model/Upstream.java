@@ -34,7 +34,8 @@ public record Upstream(
         Optional<UpstreamTls> tls,
         Optional<ProxyProtocol> proxyProtocol,
         PathHandling paths,
-        Optional<String> host) {
+        Optional<String> host,
+        Optional<BackendCredentials> credentials) {
     public static final String CLIENT_HOST = "client";
     public static final String ENDPOINT_HOST = "endpoint";
 
@@ -68,6 +69,7 @@ public record Upstream(
                 tls,
                 proxyProtocol,
                 PathHandling.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -113,7 +115,8 @@ public record Upstream(
                         probeTls,
                         Optional.empty(),
                         paths,
-                        host);
+                        host,
+                        Optional.empty());
     }
 
     /** The name in SNI, which the endpoint's certificate must have. */

@@ -468,6 +468,9 @@ final class CrossChecks {
                         owner + " has max-connection-age, which does not apply to tcp",
                         "an upstream without it");
             }
+            if (upstream.credentials().isPresent()) {
+                mistakes.add(use.place, owner + " has credentials, which require HTTP", "an upstream without them");
+            }
             Balance balance = upstream.balance();
             if (balance.key()
                     .filter(key -> key.kind() != RequestKey.Kind.ADDRESS)

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class MappingReader {
     private static final Set<String> SECRETS =
             Set.of("password", "sha256", "secret", "client-secret", "webhook", "public-key");
+    /** These may hold a secret by accident only where a reference is expected. */
+    private static final Set<String> SECRET_REFERENCES = Set.of(
+            "key", "from", "value", "bearer", "private-key", "access-key-id", "secret-access-key", "session-token");
 
     private final ReadContext reading;
     private final Mapping mapping;
@@ -202,8 +205,7 @@ public final class MappingReader {
 
     /** A secret may be written by accident in place of its hash or reference. Errors are logged, so they must not echo it. */
     private static boolean mayBeSecret(String field, String expected) {
-        return SECRETS.contains(field)
-                || (field.equals("key") || field.equals("from")) && expected.equals(ValueParsers.SECRET);
+        return SECRETS.contains(field) || SECRET_REFERENCES.contains(field) && expected.equals(ValueParsers.SECRET);
     }
 
     /** Like {@link #value}, but reports a missing field. */

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
@@ -65,6 +66,10 @@ final class UpstreamReader {
         String name = fields.reading().names().declare(NameRegistry.Kind.UPSTREAM, fields);
         List<Endpoint> endpoints = endpoints(fields);
         Health health = HealthReader.read(fields);
+        Optional<BackendCredentials> credentials = BackendCredentialsReader.read(fields);
+        // The client's Host would be signed, and would choose the bucket.
+        Optional<String> usualHost =
+                credentials.filter(BackendCredentials.Aws.class::isInstance).map(aws -> Upstream.ENDPOINT_HOST);
         Upstream upstream = new Upstream(
                 name,
                 readProtocol(fields),
@@ -85,7 +90,9 @@ final class UpstreamReader {
                 UpstreamTlsReader.read(fields),
                 ProxyProtocolReader.sends(fields, health),
                 PathHandlingReader.read(fields, true),
-                fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
+                fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port")
+                        .or(() -> usualHost),
+                credentials);
         fields.reserved("metadata", "subset")
                 .elsewhere("zone", "zone of an endpoint")
                 .elsewhere("priorities", "priority of an endpoint")

@@ -39,6 +39,7 @@ import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.RecentRequests;
+import io.weir.node.state.Snapshots;
 import io.weir.node.status.ClusterResource;
 import io.weir.node.status.DiagnosticsResource;
 import io.weir.node.status.LoadResource;
@@ -114,16 +115,17 @@ public record AdminResources(
                 new ErrorResource(errors, names, clock),
                 new AlertResource(alerts),
                 new StatusResource(
-                        usage,
-                        errors,
-                        alerts,
-                        health,
-                        certificates,
-                        resources,
-                        rollouts::report,
-                        services.get(HoldService.class),
-                        formerRoutes,
-                        clock),
+                                usage,
+                                errors,
+                                alerts,
+                                health,
+                                certificates,
+                                resources,
+                                rollouts::report,
+                                services.get(HoldService.class),
+                                formerRoutes,
+                                clock)
+                        .withCredentials(services.get(Snapshots.class)),
                 diagnostics,
                 new UsageResource(usage, names, clock),
                 new LogResource(calls, recent, names, blocking),

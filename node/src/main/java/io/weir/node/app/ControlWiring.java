@@ -22,17 +22,20 @@ import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.Stager;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.credentials.SharedTokens;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.discovery.ClusterRegistrations;
@@ -175,7 +178,19 @@ final class ControlWiring {
         dns.registerMetrics(telemetry);
         usage.registerMetrics(telemetry);
 
+        SharedTokens backendTokens = new SharedTokens(
+                onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
+                sealing,
+                InstantSource.system(),
+                Periodic.scheduler(system),
+                system.dispatchers().lookup(DispatcherSelector.blocking()));
+        snapshots.onRemoval(inUse -> {
+            if (Members.of(system).leads()) {
+                backendTokens.retain(snapshots.current());
+            }
+        });
         NodeServices node = NodeServices.NONE
+                .with(SharedTokens.class, backendTokens)
                 .with(Snapshots.class, snapshots)
                 .with(NodeCalls.class, calls)
                 .with(HttpCalls.class, new OutboundCalls())

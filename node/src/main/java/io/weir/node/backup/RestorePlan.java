@@ -24,6 +24,7 @@ final class RestorePlan {
 
     /** These describe the running nodes, expire within minutes, or are read again from their source. */
     private static final Set<String> TRANSIENT = Set.of(
+            "backend-tokens",
             "cut-off",
             "dns",
             "holds",

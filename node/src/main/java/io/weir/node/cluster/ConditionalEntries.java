@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A small set of the {@link ClusterLog} whose entries are changed by compare-and-set. Thread-safe, never blocks. */
@@ -28,8 +30,16 @@ public interface ConditionalEntries {
 
     /** @param set part of the stored format */
     static ConditionalEntries start(ActorSystem<?> system, String set) {
+        return start(system, set, ids -> {});
+    }
+
+    /** @param onChange gets the ids of entries after they have changed in {@link #local} */
+    static ConditionalEntries start(ActorSystem<?> system, String set, Consumer<Set<String>> onChange) {
         Logged entries = new Logged(ClusterLog.get(system), set);
-        entries.log.subscribe(set, entries::changed);
+        entries.log.subscribe(set, texts -> {
+            entries.changed(texts);
+            onChange.accept(texts.keySet());
+        });
         return entries;
     }
 

@@ -16,6 +16,7 @@ import io.weir.node.auth.AuthenticationState;
 import io.weir.node.auth.token.Sessions;
 import io.weir.node.browser.CorsFilter;
 import io.weir.node.browser.decide.Preflight;
+import io.weir.node.credentials.SignedBodyFilter;
 import io.weir.node.pages.ErrorPagesFilter;
 import io.weir.node.routing.decide.GuardedRoute;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
@@ -29,6 +30,7 @@ import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.Routing;
 import io.weir.node.state.SecretHeaders;
+import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.versions.AdaptedVersion;
 import io.weir.node.versions.DeprecationHeaders;
@@ -60,11 +62,11 @@ import org.jspecify.annotations.Nullable;
 /** Compiles the routes and API versions of one configuration. Single use. */
 final class RouteCompiler {
     private static final byte[] NO_LINES = new byte[0];
-    private static final Problem TRACE_DENIED = Problem.of(403, "trace-denied", "TRACE is not allowed");
 
     /** A backend responds to TRACE with the request that it received (RFC 9110 §9.3.8). */
-    private static final Filter NO_TRACE = exchange ->
-            exchange.head().method() == Method.TRACE ? exchange.deny(TRACE_DENIED) : Filter.Outcome.CONTINUE;
+    private static final Filter NO_TRACE = exchange -> exchange.head().method() == Method.TRACE
+            ? exchange.deny(UpstreamCredentials.TRACE_DENIED)
+            : Filter.Outcome.CONTINUE;
 
     private final GatewayConfig document;
     private final Map<String, UpstreamPlan> upstreams;
@@ -108,6 +110,7 @@ final class RouteCompiler {
         document.routes().forEach(this::add);
         document.apis().forEach(this::add);
         plans.replaceAll(this::withSecrets);
+        plans.replaceAll(SignedBodyFilter::addTo);
         Lookup lookup = previous != null && previous.lookup.specs.equals(specs)
                 ? previous.lookup.with(guarded)
                 : Lookup.of(specs, RouteTable.of(specs), guarded);

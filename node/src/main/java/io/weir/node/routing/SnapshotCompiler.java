@@ -8,6 +8,7 @@ import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.node.auth.AuthenticationState;
 import io.weir.node.concurrency.ConcurrencyFilter;
 import io.weir.node.concurrency.ConcurrencyLimits;
+import io.weir.node.credentials.CredentialsCompiler;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.RoutePlan.WeightedTargets;
@@ -91,7 +92,8 @@ public final class SnapshotCompiler {
                             upstream.name(),
                             upstream,
                             table,
-                            ConcurrencyFilter.of(upstream, ports.services().get(ConcurrencyLimits.class))));
+                            ConcurrencyFilter.of(upstream, ports.services().get(ConcurrencyLimits.class)),
+                            CredentialsCompiler.compile(upstream, ports.secrets(), ports.services())));
         }
         tables = next;
         return plans;

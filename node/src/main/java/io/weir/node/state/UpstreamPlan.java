@@ -21,16 +21,23 @@ public final class UpstreamPlan {
     private final boolean findsOutliers;
     private final boolean reducesShares;
     private final UpstreamAdmission admission;
+    private final @Nullable UpstreamCredentials credentials;
     private final LongAdder unanswered = new LongAdder();
     private volatile EndpointPlan[] endpoints;
 
     public UpstreamPlan(int id, String name, Upstream model, EndpointPlan[] endpoints) {
-        this(id, name, model, () -> endpoints, exchange -> Filter.Outcome.CONTINUE);
+        this(id, name, model, () -> endpoints, exchange -> Filter.Outcome.CONTINUE, null);
     }
 
     /** @param source returns the same array until the endpoints change */
     public UpstreamPlan(
-            int id, String name, Upstream model, Supplier<EndpointPlan[]> source, UpstreamAdmission admission) {
+            int id,
+            String name,
+            Upstream model,
+            Supplier<EndpointPlan[]> source,
+            UpstreamAdmission admission,
+            @Nullable UpstreamCredentials credentials) {
+        this.credentials = credentials;
         this.admission = admission;
         this.id = id;
         this.name = name;
@@ -82,6 +89,10 @@ public final class UpstreamPlan {
 
     public UpstreamAdmission admission() {
         return admission;
+    }
+
+    public @Nullable UpstreamCredentials credentials() {
+        return credentials;
     }
 
     /** Never empty. A decision reads it once. */

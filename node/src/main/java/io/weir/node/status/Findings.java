@@ -7,6 +7,8 @@ import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
+import io.weir.node.state.UpstreamCredentials;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.ErrorsReport;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,6 +64,22 @@ final class Findings {
                 .filter(Map.Entry::getValue)
                 .map(upstream -> new Finding(CRITICAL, "upstream", upstream.getKey(), "all endpoints drained", "", ""))
                 .toList();
+    }
+
+    static List<Finding> ofCredentials(Collection<UpstreamPlan> upstreams) {
+        List<Finding> found = new ArrayList<>();
+        for (UpstreamPlan upstream : upstreams) {
+            Optional.ofNullable(upstream.credentials())
+                    .flatMap(UpstreamCredentials::failure)
+                    .ifPresent(failure -> found.add(new Finding(
+                            failure.critical() ? CRITICAL : WARNING,
+                            "upstream",
+                            upstream.name(),
+                            failure.text(),
+                            failure.since().truncatedTo(ChronoUnit.SECONDS).toString(),
+                            "")));
+        }
+        return found;
     }
 
     static List<Finding> ofHolds(Map<String, HoldService.Hold> holds, Instant now) {

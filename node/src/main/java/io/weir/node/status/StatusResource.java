@@ -15,6 +15,7 @@ import io.weir.node.concurrency.HoldService;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.FormerRoutes;
+import io.weir.node.state.Snapshots;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.ClusterReport;
@@ -103,6 +104,15 @@ public final class StatusResource implements AdminExtension {
         checks.put("routes", new Part<>(() -> usage.stored(recent(clock.instant(), Dimension.ROUTE, Dimension.OUTCOME))
                 .thenApply(report -> RevisionFindings.ofUnrouted(report, former.get()))));
         checks.put("alerts", new Part<>(() -> alerts.report().thenApply(Findings::ofAlerts)));
+    }
+
+    /** Also reports the upstreams that cannot get their credentials. */
+    public StatusResource withCredentials(Snapshots snapshots) {
+        checks.put(
+                "credentials",
+                new Part<>(() -> CompletableFuture.completedFuture(
+                        Findings.ofCredentials(snapshots.current().upstreams().values()))));
+        return this;
     }
 
     @Override

@@ -113,6 +113,9 @@ final class ReferencePages {
             if (path.matches("upstreams\\.(balance|slow-start|sticky|health)\\b.*")) {
                 page = field.startsWith("health") ? "health.md" : "balancing.md";
             }
+            if (path.startsWith("upstreams.credentials.")) {
+                return new Entry(DOCS.resolve("backend-credentials.md"), field.substring("credentials.".length()));
+            }
             return new Entry(DOCS.resolve(page), field);
         }
         String policy = path.substring(POLICIES.length());

@@ -27,6 +27,7 @@ import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.NodeServices;
+import io.weir.node.state.Snapshots;
 import io.weir.node.status.DiagnosticsTest;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.telemetry.Telemetry;
@@ -132,6 +133,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 new TestConsumers().store(() -> config.live().document().consumers());
         AdminResources resources = new AdminResources(
                 NodeServices.NONE
+                        .with(Snapshots.class, new Snapshots())
                         .with(NodeCalls.class, logCalls)
                         .with(LimitQuery.class, this)
                         .with(RevocationService.class, revocations)

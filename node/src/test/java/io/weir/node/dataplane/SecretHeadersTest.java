@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Header values from {@code env:} and {@code file:}. */
 @ExtendWith(NoLeaks.class)
-final class SecretHeadersTest {
+public final class SecretHeadersTest {
     private static final String SET = "{ set: { Authorization: { from: 'file:key', prefix: 'Bearer ' } } }";
 
     private volatile String key = "s3cret\n";
@@ -60,7 +60,7 @@ final class SecretHeadersTest {
                 }));
     }
 
-    static ExplainReport explain(TestGateway gateway) {
+    public static ExplainReport explain(TestGateway gateway) {
         return explain(gateway, "/api/v1/x");
     }
 

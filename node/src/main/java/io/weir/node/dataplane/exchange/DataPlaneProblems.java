@@ -46,6 +46,8 @@ final class DataPlaneProblems {
     private static final Problem BACKEND_TLS_FAILED =
             Problem.of(502, "backend-tls-failed", "TLS handshake with the upstream failed");
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many requests are waiting for the upstream");
+    private static final Problem NO_CREDENTIALS =
+            Problem.of(503, "no-backend-credentials", "The gateway has no valid credentials for the upstream");
     private static final Problem REFUSED = Problem.of(503, "backend-refused", "The upstream refused the request");
     private static final Problem TOO_LARGE =
             HeadFault.TOO_LARGE.problem().withDetail("The request headers exceed the upstream's limit");
@@ -63,6 +65,7 @@ final class DataPlaneProblems {
             case TLS -> BACKEND_TLS_FAILED;
             case OVERLOADED -> OVERLOADED;
             case NO_SOCKET -> NO_SOCKET;
+            case NO_CREDENTIALS -> NO_CREDENTIALS;
             case NO_MEMORY -> LOW_MEMORY;
             case REFUSED -> REFUSED;
             case TOO_LARGE -> TOO_LARGE;

@@ -33,6 +33,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.IpAddress;
 import java.io.IOException;
@@ -286,6 +287,10 @@ public final class DryRunner {
             if (chosen == null) {
                 return exchange.context.deny(DataPlaneProblems.NO_ENDPOINT);
             }
+            Problem rejected = CredentialsWriter.check(target, exchange);
+            if (rejected != null) {
+                return exchange.context.deny(rejected);
+            }
             endpoint = chosen.id();
             HeadBuffer head = new HeadBuffer();
             RequestHeadWriter.write(
@@ -295,6 +300,7 @@ public final class DryRunner {
                     false,
                     target.model().protocol() != UpstreamProtocol.HTTP_1_1,
                     System.nanoTime());
+            CredentialsWriter.explain(head, target);
             head.add(Objects.requireNonNullElse(exchange.held.bytes(), new byte[0]));
             backendRequest = new String(head.bytes(), 0, head.length(), StandardCharsets.UTF_8);
             return stop(exchange);

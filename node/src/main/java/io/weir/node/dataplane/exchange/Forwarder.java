@@ -21,6 +21,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamAdmission.EndpointSlots;
+import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.state.decide.Slot;
@@ -30,6 +31,7 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.WebSocketHandshake;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -244,6 +246,44 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (exchange.record.trace != null) {
             span = exchange.record.trace.beginAttempt(endpoint, now);
         }
+        UpstreamCredentials credentials = rules.plan.credentials();
+        if (credentials == null) {
+            connect(endpoint, own, now);
+        } else {
+            connectWith(credentials, endpoint, own);
+        }
+    }
+
+    /** Waits for a token if there is none. That does not count towards the timeouts of the attempt. */
+    private void connectWith(
+            UpstreamCredentials credentials, EndpointPlan endpoint, @Nullable Http1UpstreamConnection own) {
+        if (own != null) {
+            own.abandon(); // it is authenticated as the client
+        }
+        Problem rejected = CredentialsWriter.check(rules().plan, exchange);
+        if (rejected != null) {
+            giveUp(rejected);
+            return;
+        }
+        long waiting = ticket;
+        Runnable then = () -> {
+            if (wantsConnection(waiting) && credentials.isAvailable()) {
+                connect(endpoint, null, System.nanoTime());
+            } else if (wantsConnection(waiting)) {
+                fail(UpstreamFailure.NO_CREDENTIALS);
+            }
+        };
+        CompletionStage<?> pending = credentials.prepare();
+        if (pending == null) {
+            then.run();
+        } else {
+            setDeadline(System.nanoTime() + MAX_SLOT_WAIT_NANOS);
+            pending.thenRun(() -> loop.events().execute(() -> exchange.continueWith(then)));
+        }
+    }
+
+    private void connect(EndpointPlan endpoint, @Nullable Http1UpstreamConnection own, long now) {
+        ForwardingRules rules = rules();
         attemptEndsBefore = rules.perTryNanos == 0 ? Long.MAX_VALUE : now + rules.perTryNanos;
         postponedBeforeNanos = loop.timer().postponedNanos();
         long toConnect = rules.perTryNanos == 0 ? rules.connectNanos : Math.min(rules.connectNanos, rules.perTryNanos);
@@ -306,6 +346,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
                 upload.isChunked(),
                 taken.framesBodies(),
                 exchange.record.upstreamStartNanos);
+        if (!CredentialsWriter.write(loop.headBytes(), rules().plan, exchange)) {
+            abandonConnection();
+            fail(UpstreamFailure.NO_CREDENTIALS);
+            return;
+        }
         attempts.sent(taken.isReused());
         exchange.context.timesSent++;
         taken.sendHead(loop.headBytes(), upload.isEmpty());
@@ -322,12 +367,16 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         return attempts.beside(endpoint());
     }
 
-    /** Sends the request of a hedge. */
-    void sendAgain(UpstreamStream to, EndpointPlan other, ResponseSink sink, long nowNanos) {
+    /** Sends the request of a hedge. Returns false if there are no credentials for it. */
+    boolean sendAgain(UpstreamStream to, EndpointPlan other, ResponseSink sink, long nowNanos) {
         to.useFor(exchange.client().channel(), exchange.request);
         to.begin(sink, isHead());
         exchange.context.timesSent++;
-        upload.sendAgain(to, other, nowNanos);
+        if (upload.sendAgain(to, rules().plan, other, nowNanos)) {
+            return true;
+        }
+        exchange.context.timesSent--;
+        return false;
     }
 
     /**
@@ -506,6 +555,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (translated == null) {
             exchange.call.onResponseHead(head);
         }
+        CredentialsWriter.onResponse(rules().plan, head, exchange.call, exchange.record.upstreamStartNanos);
         if (attempts.shouldRetry(head, endpoint(), isReplayable())) {
             if (!ended) {
                 abandonConnection();

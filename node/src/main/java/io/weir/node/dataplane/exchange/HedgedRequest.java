@@ -133,7 +133,10 @@ final class HedgedRequest implements ConnectionRequester {
         if (attempt.span != null) {
             attempt.span.connectedNanos = attempt.sentNanos;
         }
-        forwarder.sendAgain(taken, attempt.endpoint, attempt, attempt.sentNanos);
+        if (!forwarder.sendAgain(taken, attempt.endpoint, attempt, attempt.sentNanos)) {
+            attempt.onFailure(UpstreamFailure.NO_CREDENTIALS);
+            taken.abandon();
+        }
     }
 
     @Override

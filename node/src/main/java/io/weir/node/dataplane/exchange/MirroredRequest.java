@@ -76,6 +76,9 @@ final class MirroredRequest extends SideRequest {
         if (!loop.memory().hasRoom() || loop.sockets().open() > loop.sockets().limit() / 2) {
             return MirrorSkip.OVERLOADED;
         }
+        if (CredentialsWriter.check(upstream, exchange) != null) {
+            return MirrorSkip.UNSUPPORTED;
+        }
         EndpointPlan endpoint = pick(exchange, upstream);
 
         if (endpoint == null) {
@@ -104,13 +107,13 @@ final class MirroredRequest extends SideRequest {
     }
 
     @Override
-    void sendHead(UpstreamStream taken) {
+    HeadBuffer begin(UpstreamStream taken) {
         HeadBuffer lines = loop.headBytes().clear().add(head).add(MARK);
         if (lacksLength && !taken.framesBodies()) {
             lines.add(LENGTH).number(length).line();
         }
         taken.begin(this, isHead);
-        taken.sendHead(lines.line(), length == 0);
+        return lines.line();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.Pace;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,14 +139,18 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     }
 
     /** Sends the whole request beside the current attempt. Requires {@link #isSent} and {@link #isReplayable}. */
-    void sendAgain(UpstreamStream to, EndpointPlan endpoint, long nowNanos) {
+    boolean sendAgain(UpstreamStream to, UpstreamPlan upstream, EndpointPlan endpoint, long nowNanos) {
         RequestBodyEncoder encoder = new RequestBodyEncoder();
         begin(encoder, to);
         HeadBuffer head = exchange.loop.headBytes();
         RequestHeadWriter.write(head, exchange, endpoint.origin(), encoder.isChunked(), to.framesBodies(), nowNanos);
+        if (!CredentialsWriter.write(head, upstream, exchange)) {
+            return false;
+        }
         to.sendHead(head, isEmpty());
         replay.sendAgain(encoder);
         end(encoder);
+        return true;
     }
 
     private void complete() {

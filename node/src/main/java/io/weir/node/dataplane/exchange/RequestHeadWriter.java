@@ -103,7 +103,7 @@ final class RequestHeadWriter {
         return false;
     }
 
-    private static void target(HeadBuffer out, Exchange exchange, PreparedRoute preparedRoute) {
+    static void target(HeadBuffer out, Exchange exchange, PreparedRoute preparedRoute) {
         ParsedRequest request = exchange.request;
         String own = exchange.changes.ownTarget;
         if (own != null) {
@@ -196,10 +196,7 @@ final class RequestHeadWriter {
         int count = fields.count();
         int run = fields.lineStart(0);
         for (int field = 0; field < count; field++) {
-            if (isKept(fields, field, trusted)
-                    && !fields.isNamedByConnection(field)
-                    && !preparedRoute.removesFromRequest(buffer, fields, field)
-                    && !isDropped(buffer, fields, field, changes.droppedHeaders)
+            if (isForwarded(fields, field, buffer, preparedRoute, changes, trusted)
                     && !CookieLines.edits(buffer, fields, field, changes)
                     && !call.rewrites(buffer, fields, field)) {
                 continue;
@@ -208,6 +205,20 @@ final class RequestHeadWriter {
             run = fields.lineStart(field + 1);
         }
         out.add(buffer, run, fields.end());
+    }
+
+    /** Whether a header of the client reaches the backend. */
+    static boolean isForwarded(
+            HeaderTable fields,
+            int field,
+            byte[] buffer,
+            PreparedRoute preparedRoute,
+            RequestChanges changes,
+            boolean trusted) {
+        return isKept(fields, field, trusted)
+                && !fields.isNamedByConnection(field)
+                && !preparedRoute.removesFromRequest(buffer, fields, field)
+                && !isDropped(buffer, fields, field, changes.droppedHeaders);
     }
 
     private static boolean isKept(HeaderTable fields, int field, boolean trusted) {

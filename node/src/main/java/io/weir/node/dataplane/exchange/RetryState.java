@@ -166,6 +166,7 @@ final class RetryState {
         return failure != UpstreamFailure.MALFORMED
                 && failure != UpstreamFailure.TOO_LARGE
                 && failure != UpstreamFailure.NO_MEMORY
+                && failure != UpstreamFailure.NO_CREDENTIALS
                 && wanted
                 && (free || takesBudget())
                 && (findsAnother() || triesSameAgain(failure));
@@ -269,7 +270,8 @@ final class RetryState {
         return switch (failure) {
             // With TLS 1.3 an endpoint rejects a client certificate only after the request has been sent.
             case TLS -> sent ? Retry.Condition.RESET : Retry.Condition.CONNECT_FAILURE;
-            case CONNECT, CONNECT_TIMEOUT, OVERLOADED, NO_SOCKET, REFUSED, TOO_LARGE -> Retry.Condition.CONNECT_FAILURE;
+            case CONNECT, CONNECT_TIMEOUT, OVERLOADED, NO_SOCKET, NO_CREDENTIALS, REFUSED, TOO_LARGE ->
+                Retry.Condition.CONNECT_FAILURE;
             case RESET, MALFORMED, NO_MEMORY -> Retry.Condition.RESET;
             case TIMEOUT -> Retry.Condition.TIMEOUT;
         };

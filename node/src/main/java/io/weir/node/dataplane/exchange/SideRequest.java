@@ -6,6 +6,7 @@ import io.weir.config.model.Upstream;
 import io.weir.node.balancing.RequestSource;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopCounters;
 import io.weir.node.dataplane.loop.LoopCounters.Outcome;
@@ -18,9 +19,12 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.UpstreamAdmission;
 import io.weir.node.state.UpstreamAdmission.EndpointSlots;
+import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.Slot;
 import io.weir.protocol.http.ParsedResponse;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,8 +81,8 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         return endpoint;
     }
 
-    /** Begins the exchange on the stream, and sends the head. */
-    abstract void sendHead(UpstreamStream taken);
+    /** Begins the exchange on the stream, and returns the head to send. */
+    abstract HeadBuffer begin(UpstreamStream taken);
 
     /** From the connection to the end of the response. */
     abstract long maxNanos();
@@ -91,6 +95,16 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
     /** Connects in a later turn of the loop. */
     final void start() {
         loop.counters().begun(endpoint.status());
+        UpstreamCredentials credentials = rules.plan.credentials();
+        CompletionStage<?> pending = credentials == null ? null : credentials.prepare();
+        if (pending == null) {
+            admit();
+        } else {
+            pending.thenRun(() -> loop.events().execute(this::admit));
+        }
+    }
+
+    private void admit() {
         slot = rules.plan.admission().acquire(loop.events(), this::awaitEndpoint);
     }
 
@@ -112,6 +126,11 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
             end(UpstreamFailure.OVERLOADED);
             return;
         }
+        UpstreamCredentials credentials = rules.plan.credentials();
+        if (credentials != null && !credentials.isAvailable()) {
+            end(UpstreamFailure.NO_CREDENTIALS);
+            return;
+        }
         loop.timer().set(this, System.nanoTime() + rules.connectNanos);
         traffic.pools().acquire(rules.plan, endpoint, this, 0);
     }
@@ -131,7 +150,12 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         stream = taken;
         record.upstreamStartNanos = System.nanoTime();
         loop.timer().set(this, record.upstreamStartNanos + maxNanos());
-        sendHead(taken);
+        HeadBuffer head = begin(taken);
+        if (!CredentialsWriter.write(head, rules.plan, ByteBuffer.wrap(body, 0, length))) {
+            cancel(UpstreamFailure.NO_CREDENTIALS);
+            return;
+        }
+        taken.sendHead(head, length == 0);
         onUpstreamWritable();
     }
 
@@ -164,6 +188,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         record.upstreamHeadNanos = System.nanoTime();
         record.status = response.status();
         call.onResponseHead(response);
+        CredentialsWriter.onResponse(rules.plan, response, call, record.upstreamStartNanos);
         onBody(in, start, bytes, ended);
     }
 

@@ -55,14 +55,14 @@ final class UnaryCall extends SideRequest {
     }
 
     @Override
-    void sendHead(UpstreamStream taken) {
+    HeadBuffer begin(UpstreamStream taken) {
         HeadBuffer lines = loop.headBytes()
                 .clear()
                 .add("POST " + call.path() + " HTTP/1.1\r\nHost: " + authority
                         + "\r\nContent-Type: application/grpc\r\nTE: trailers\r\ngrpc-timeout: "
                         + call.timeout().toMillis() + "m\r\n\r\n");
         taken.begin(this, false);
-        taken.sendHead(lines, false);
+        return lines;
     }
 
     @Override

@@ -15,6 +15,8 @@ public enum UpstreamFailure {
     OVERLOADED,
     /** The node could not open a socket. Nothing was sent. */
     NO_SOCKET,
+    /** The upstream requires credentials, and the node has no valid ones. Nothing was sent. */
+    NO_CREDENTIALS,
     /** The node has no memory for the response. */
     NO_MEMORY,
     /** The endpoint refused the request without processing it. */
@@ -40,7 +42,7 @@ public enum UpstreamFailure {
     /** Whether it is evidence about the health of the endpoint. */
     public boolean blamesEndpoint() {
         return switch (this) {
-            case OVERLOADED, NO_SOCKET, NO_MEMORY, REFUSED, TOO_LARGE -> false;
+            case OVERLOADED, NO_SOCKET, NO_CREDENTIALS, NO_MEMORY, REFUSED, TOO_LARGE -> false;
             case CONNECT, CONNECT_TIMEOUT, TLS, RESET, MALFORMED, TIMEOUT -> true;
         };
     }

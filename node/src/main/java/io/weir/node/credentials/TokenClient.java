@@ -1,0 +1,215 @@
+package io.weir.node.credentials;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.oauth2.sdk.AccessTokenResponse;
+import com.nimbusds.oauth2.sdk.ClientCredentialsGrant;
+import com.nimbusds.oauth2.sdk.ParseException;
+import com.nimbusds.oauth2.sdk.Scope;
+import com.nimbusds.oauth2.sdk.TokenRequest;
+import com.nimbusds.oauth2.sdk.auth.ClientAuthentication;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretPost;
+import com.nimbusds.oauth2.sdk.auth.PrivateKeyJWT;
+import com.nimbusds.oauth2.sdk.auth.Secret;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.id.ClientID;
+import com.nimbusds.oauth2.sdk.token.AccessToken;
+import com.nimbusds.oauth2.sdk.token.AccessTokenType;
+import com.nimbusds.oauth2.sdk.util.JSONObjectUtils;
+import io.weir.config.model.BackendCredentials;
+import io.weir.config.model.Credential;
+import io.weir.node.state.HttpCalls;
+import io.weir.node.state.Secrets;
+import io.weir.node.state.TlsContexts;
+import io.weir.node.support.Failures;
+import java.io.IOException;
+import java.io.StringReader;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import net.minidev.json.JSONObject;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.jspecify.annotations.Nullable;
+
+/** Requests tokens with the client credentials grant (RFC 6749 §4.4). Failures quote nothing of a reply but its error code. Thread-safe. */
+final class TokenClient {
+    private static final int MAX_REPLY_BYTES = 256 * 1024;
+    /** For a reply without {@code expires_in}. */
+    private static final Duration DEFAULT_LIFETIME = Duration.ofMinutes(5);
+
+    private static final Duration MAX_LIFETIME = Duration.ofDays(1);
+    private static final Pattern ERROR_CODE = Pattern.compile("[a-z_]{1,40}");
+
+    private final BackendCredentials.OAuth2 settings;
+    private final HttpCalls calls;
+    private final List<X509Certificate> trust;
+    private final String secret;
+    private final @Nullable PrivateKey key;
+
+    /** Blocks. */
+    TokenClient(BackendCredentials.OAuth2 settings, Secrets secrets, HttpCalls calls) throws IOException {
+        this.settings = settings;
+        this.calls = calls;
+        trust = settings.trust()
+                .map(ref -> TlsContexts.trustedCertificates(ref, secrets))
+                .orElse(List.of());
+        secret = CredentialsCompiler.text(settings.secret(), secrets);
+        try {
+            key = settings.auth().isPresent() ? null : privateKey(secret);
+            authentication();
+        } catch (IOException | JOSEException | RuntimeException mayQuoteTheKey) {
+            throw new IOException(
+                    settings.secret()
+                            + " is not a usable private key (expected unencrypted PEM: RSA of 2048 bits or more, P-256, P-384 or P-521)");
+        }
+    }
+
+    private static PrivateKey privateKey(String pem) throws IOException {
+        try (PEMParser parser = new PEMParser(new StringReader(pem))) {
+            for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
+                Object content = block instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : block;
+                if (content instanceof PrivateKeyInfo info) {
+                    return new JcaPEMKeyConverter()
+                            .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
+                            .getPrivateKey(info);
+                }
+            }
+        }
+        throw new IOException("no key");
+    }
+
+    URI url() {
+        return settings.tokenUrl();
+    }
+
+    /** May sign with a private key, so it is not for event loops. */
+    CompletionStage<SharedToken.Issued> fetch() {
+        try {
+            return calls.send(request()).handle((reply, failure) -> {
+                if (failure != null) {
+                    throw failed(describe(Failures.unwrap(failure)));
+                }
+                return token(reply);
+            });
+        } catch (JOSEException e) {
+            return CompletableFuture.failedStage(failed("was not called, because the assertion cannot be signed"));
+        }
+    }
+
+    private HttpCalls.Call request() throws JOSEException {
+        TokenRequest.Builder builder = new TokenRequest.Builder(url(), authentication(), new ClientCredentialsGrant());
+        if (!settings.scopes().isEmpty()) {
+            builder.scope(new Scope(settings.scopes().toArray(String[]::new)));
+        }
+        if (!settings.resources().isEmpty()) {
+            builder.resources(settings.resources().toArray(URI[]::new));
+        }
+        settings.audience().ifPresent(audience -> builder.customParameter("audience", audience));
+        HTTPRequest request = builder.build().toHTTPRequest();
+        Map<String, String> headers = new HashMap<>(Map.of("Accept", "application/json"));
+        request.getHeaderMap().forEach((name, values) -> headers.put(name, values.get(0)));
+        return new HttpCalls.Call(
+                "POST",
+                url(),
+                headers,
+                request.getBody().getBytes(StandardCharsets.UTF_8),
+                settings.timeout(),
+                MAX_REPLY_BYTES,
+                trust);
+    }
+
+    private ClientAuthentication authentication() throws JOSEException {
+        ClientID id = new ClientID(settings.clientId());
+        if (key != null) {
+            return new PrivateKeyJWT(
+                    id, url(), algorithm(key), key, settings.keyId().orElse(null), null);
+        }
+        return settings.auth().orElseThrow() == Credential.ClientAuth.CLIENT_SECRET_POST
+                ? new ClientSecretPost(id, new Secret(secret))
+                : new ClientSecretBasic(id, new Secret(secret));
+    }
+
+    private static JWSAlgorithm algorithm(PrivateKey key) {
+        if (!(key instanceof ECPrivateKey ec)) {
+            return JWSAlgorithm.RS256;
+        }
+        return switch (ec.getParams().getCurve().getField().getFieldSize()) {
+            case 256 -> JWSAlgorithm.ES256;
+            case 384 -> JWSAlgorithm.ES384;
+            default -> JWSAlgorithm.ES512;
+        };
+    }
+
+    private SharedToken.Issued token(HttpCalls.Reply reply) {
+        JSONObject json = json(reply.body());
+        if (reply.status() != 200) {
+            String code = json.get("error") instanceof String error
+                            && ERROR_CODE.matcher(error).matches()
+                    ? " " + error
+                    : "";
+            throw failed("returned " + reply.status() + code);
+        }
+        json.putIfAbsent("token_type", "Bearer"); // required, but some providers omit it
+        json.keySet().retainAll(List.of("access_token", "token_type", "expires_in"));
+        json.remove("expires_in", null);
+        AccessToken token;
+        try {
+            token = AccessTokenResponse.parse(json).getTokens().getAccessToken();
+        } catch (ParseException | IllegalArgumentException mayQuoteTheToken) {
+            throw failed("returned 200 without a valid token");
+        }
+        if (!AccessTokenType.BEARER.equals(token.getType()) || !CredentialsCompiler.isLine(token.getValue())) {
+            throw failed("returned a token that is not a bearer token of up to 16 KiB");
+        }
+        if (!json.containsKey("expires_in")) {
+            return new SharedToken.Issued(token.getValue(), DEFAULT_LIFETIME);
+        }
+        if (token.getLifetime() <= 0) {
+            throw failed("returned an expired token");
+        }
+        return new SharedToken.Issued(
+                token.getValue(), Duration.ofSeconds(Math.min(token.getLifetime(), MAX_LIFETIME.toSeconds())));
+    }
+
+    private static JSONObject json(byte[] body) {
+        try {
+            return JSONObjectUtils.parse(new String(body, StandardCharsets.UTF_8));
+        } catch (ParseException e) {
+            return new JSONObject();
+        }
+    }
+
+    private static String describe(Throwable failure) {
+        if (failure instanceof TimeoutException || failure instanceof HttpTimeoutException) {
+            return "did not respond in time";
+        } else if (failure instanceof ConnectException) {
+            return "cannot be reached";
+        } else if (failure instanceof SSLException) {
+            return "failed in the TLS handshake: " + failure.getMessage();
+        }
+        return "sent no complete response of up to 256 KiB";
+    }
+
+    private CompletionException failed(String what) {
+        return new CompletionException(new IOException(url() + " " + what));
+    }
+}
