@@ -173,7 +173,8 @@ final class AwsSigner implements UpstreamCredentials {
                 .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, !s3)
                 .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, !s3);
         if (!s3 && body != null) {
-            signing.payload(() -> new ByteArrayInputStream(body.array(), body.position(), body.remaining()));
+            signing.payload(() ->
+                    new ByteArrayInputStream(body.array(), body.arrayOffset() + body.position(), body.remaining()));
         }
         signer.sign(signing.build()).request().forEachHeader((name, values) -> {
             if (SIGNATURE.contains(lower(name))) {

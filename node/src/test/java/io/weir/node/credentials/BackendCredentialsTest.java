@@ -252,6 +252,7 @@ final class BackendCredentialsTest {
 
     @Test
     void signsForS3AfterAllEditsAndStreamsTheBody() {
+        String target = "/b/a%20b+c%2Fd=%C3%A9?z=1+2&tagging&X-Amz-Signature=mine&a=/";
         List<WireMessage> heads = new CopyOnWriteArrayList<>();
         try (TestBackend backend = TestBackend.playing(connection -> {
                     heads.add(connection.head());
@@ -262,7 +263,7 @@ final class BackendCredentialsTest {
                         Documents.to(backend).upstream(S3).route("request-headers: { set: { x-amz-acl: private } }"));
                 WireClient client = gateway.client()) {
             client.send(
-                            "PUT /b/a%20b+c%2Fd=%C3%A9?z=1+2&tagging&X-Amz-Signature=mine&a=/ HTTP/1.1\r\nHost: other\r\nContent-Length: 9\r\n"
+                            "PUT " + target + " HTTP/1.1\r\nHost: other\r\nContent-Length: 9\r\n"
                                     + "Authorization: mine\r\nX-Amz-Date: 1\r\nX-Amz-Security-Token: mine\r\nX-Amz-Acl: public-read\r\nX-Amz-Tagging: a=b\r\n\r\n")
                     .answer();
 

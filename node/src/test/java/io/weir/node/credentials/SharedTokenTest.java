@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +42,7 @@ final class SharedTokenTest {
 
     private final FakeTokenLog log = new FakeTokenLog();
     private final Queue<Runnable> work = new ArrayDeque<>();
-    private final Map<Runnable, Long> timers = new IdentityHashMap<>();
+    private final IdentityHashMap<Runnable, Long> timers = new IdentityHashMap<>();
     private long now = 1_800_000_000_000L;
     private int fetches;
     private Provider provider = Provider.UP;
