@@ -32,20 +32,14 @@ public final class ModelsModule implements NodeModule {
     }
 
     private static void check(ModelsPolicy policy, PolicyKind.RouteCheck route) {
-        long upstreams = policy.routes().values().values().stream()
-                .flatMap(List::stream)
-                .map(ModelsPolicy.Provider::upstream)
-                .distinct()
-                .count();
         Stream<FieldEdits> ofPolicies = route.policies().stream()
                 .flatMap(other -> other instanceof Policy.Headers headers
                         ? Stream.of(headers.request())
                         : other instanceof RewritePolicy rewrite
                                 ? Stream.of(rewrite.request().secrets())
                                 : Stream.empty());
-        if (upstreams > 1
-                && Stream.concat(route.headerEdits().stream(), ofPolicies)
-                        .anyMatch(edits -> !edits.secrets().isEmpty())) {
+        if (Stream.concat(route.headerEdits().stream(), ofPolicies)
+                .anyMatch(edits -> !edits.secrets().isEmpty())) {
             route.mistake(
                     "\"" + policy.name() + "\" would send the route's secret headers to all its providers",
                     "credentials on each upstream");
