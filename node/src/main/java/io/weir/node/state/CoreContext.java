@@ -56,6 +56,16 @@ public interface CoreContext extends FilterContext {
      */
     void meterResponse(Supplier<ResponseTranslation> meter);
 
+    /** As {@link #meterResponse}, but the translation reads the response after those of later filters, as {@link #replay} needs it. */
+    void recordResponse(Supplier<ResponseTranslation> recorder);
+
+    /**
+     * Responds as if the backend had: the translations of earlier filters apply, but no meter. A filter returns what this returns.
+     *
+     * @param trailers lines that end with CRLF; may be empty
+     */
+    Filter.Outcome replay(ParsedResponse head, byte[] body, byte[] trailers);
+
     /**
      * A unary gRPC call.
      *

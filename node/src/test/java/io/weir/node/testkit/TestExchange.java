@@ -363,6 +363,16 @@ public final class TestExchange implements StubContext, CoreContext {
     }
 
     @Override
+    public void recordResponse(Supplier<ResponseTranslation> recorder) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Filter.Outcome replay(ParsedResponse head, byte[] body, byte[] trailers) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void sendOnce() {}
 
     @Override

@@ -308,6 +308,16 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     }
 
     @Override
+    public void recordResponse(Supplier<ResponseTranslation> recorder) {
+        exchange.response.record(recorder);
+    }
+
+    @Override
+    public Filter.Outcome replay(ParsedResponse head, byte[] body, byte[] trailers) {
+        return ReplayedResponse.start(exchange, head, body, trailers);
+    }
+
+    @Override
     public void call(Call grpc) {
         UnaryCall.begin(exchange, traffic, grpc, 2);
     }

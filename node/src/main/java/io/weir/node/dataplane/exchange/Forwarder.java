@@ -757,7 +757,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** The attempt failed before a response started. */
     private void fail(UpstreamFailure failure) {
         attempts.remember(failure);
-        if (failure == UpstreamFailure.REFUSED && attempts.isSent()) {
+        if ((failure == UpstreamFailure.REFUSED || failure == UpstreamFailure.TOO_LARGE) && attempts.isSent()) {
             exchange.context.timesSent--;
         }
         if (span != null) {

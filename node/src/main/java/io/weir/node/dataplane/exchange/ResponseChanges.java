@@ -38,6 +38,9 @@ final class ResponseChanges implements ClientResponse {
     @Nullable
     ServedResponse served;
 
+    /** Follow the body of {@link #served}. */
+    byte @Nullable [] servedTrailers;
+
     @Nullable
     StreamingResponse live;
 
@@ -81,6 +84,7 @@ final class ResponseChanges implements ClientResponse {
         hasOwnRelocation = false;
         watched = null;
         dropServed();
+        servedTrailers = null;
         live = null;
         sessionCookie = null;
         cacheOutcomeHeader = null;
@@ -164,6 +168,18 @@ final class ResponseChanges implements ClientResponse {
         meters = translations.size() - first;
         metered = true;
         meteredUntilNanos = 0;
+    }
+
+    /** See {@code CoreContext.recordResponse}. */
+    void record(Supplier<ResponseTranslation> recorder) {
+        translate(recorder);
+        decode(Long.MAX_VALUE);
+        metered = true;
+        meteredUntilNanos = 0;
+    }
+
+    List<Supplier<ResponseTranslation>> withoutMeters() {
+        return translations.subList(0, translations.size() - meters);
     }
 
     /** Whether to go on reading for a meter. The first call says that the client has left. */

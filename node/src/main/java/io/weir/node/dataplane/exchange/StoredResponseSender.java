@@ -80,12 +80,19 @@ final class StoredResponseSender {
         position = from;
         end = from + length;
         BodyReader.Framing framing = length == 0 ? BodyReader.Framing.NONE : BodyReader.Framing.LENGTH;
+        if (exchange.response.servedTrailers != null) {
+            framing = BodyReader.Framing.FRAMES;
+        }
         ByteBuf first = next();
         sending = true;
-        exchange.client().sendHead(head, framing, first, 0, first.readableBytes(), position == end);
+        exchange.client().sendHead(head, framing, first, 0, first.readableBytes(), isComplete());
         sending = false;
         first.release();
         resume();
+    }
+
+    private boolean isComplete() {
+        return position == end && exchange.response.servedTrailers == null;
     }
 
     /** The next available contiguous bytes; may be empty. */
@@ -131,6 +138,10 @@ final class StoredResponseSender {
         }
         if (position == end) {
             clear();
+            byte[] trailers = exchange.response.servedTrailers;
+            if (trailers != null) {
+                exchange.client().sendTrailers(trailers);
+            }
             exchange.end(exchange.keepAlive(), !exchange.bodyReader().ended());
             return;
         }
@@ -147,7 +158,7 @@ final class StoredResponseSender {
         ByteBuf bytes = next();
         int length = bytes.readableBytes();
         if (length > 0) {
-            exchange.client().sendPart(bytes, 0, length, position == end);
+            exchange.client().sendPart(bytes, 0, length, isComplete());
         }
         bytes.release();
         return length > 0;

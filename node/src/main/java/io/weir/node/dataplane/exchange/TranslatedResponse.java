@@ -47,6 +47,7 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
     private @Nullable BodyReader chunks;
     private long left = -1;
     private boolean bodiless;
+    private boolean responded;
     private boolean begun;
     private boolean untouched;
     private boolean complete;
@@ -74,6 +75,7 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
     @Override
     public void onHead(
             ParsedResponse received, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
+        responded = true;
         ParsedResponse response = to.relocated(received);
         if (untouched) {
             to.onHead(response, framing, in, start, length, ended);
@@ -297,7 +299,8 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
     @Override
     public void onFailure(UpstreamFailure failure) {
         complete = true;
-        to.onFailure(failure);
+        // A backend that has begun its response has processed the request, whatever it reports afterwards.
+        to.onFailure(failure == UpstreamFailure.REFUSED && responded ? UpstreamFailure.RESET : failure);
     }
 
     @Override
