@@ -4,14 +4,18 @@ import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Command;
+import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
+import io.weir.node.policystate.BoundedRecords;
+import io.weir.node.policystate.PolicyTables;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.usage.DailyUsage;
 import io.weir.protocol.admin.RestoreReport;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -35,10 +39,14 @@ final class TableBackup {
     }
 
     CompletionStage<TablePage> read(String table, byte[] from) {
+        if (table.equals(BoundedRecords.TABLE)) {
+            return BoundedRecords.export(log, from)
+                    .thenApply(page -> new TablePage(table, from, page.next(), Row.pack(page.rows())));
+        }
         return log.scan(table, from, TablePage.size(table)).thenApply(rows -> TablePage.of(table, from, rows));
     }
 
-    /** Writes only differences. Usage keeps the higher counts. */
+    /** Writes only differences. Usage keeps the higher counts, and the state of policies loses nothing. */
     CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
         if (Table.expiry(page.table()) < Instant.now().getEpochSecond()) {
             return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
@@ -46,6 +54,15 @@ final class TableBackup {
         if (DailyUsage.isTable(page.table())) {
             Rows highest = DailyUsage.highest(page.table(), Row.unpack(page.packed()));
             return (dryRun ? CompletableFuture.completedFuture(null) : write(Command.of(highest)))
+                    .thenApply(done -> RestoreReport.Rows.NONE);
+        }
+        if (PolicyTables.isTable(page.table())) {
+            List<Command> commands = dryRun
+                    ? List.of()
+                    : PolicyTables.restore(page.table(), Row.unpack(page.packed()), System.currentTimeMillis());
+            return CompletableFuture.allOf(commands.stream()
+                            .map(command -> propose(command).toCompletableFuture())
+                            .toArray(CompletableFuture<?>[]::new))
                     .thenApply(done -> RestoreReport.Rows.NONE);
         }
         return replace(page, page.from(), dryRun, RestoreReport.Rows.NONE);
@@ -76,10 +93,13 @@ final class TableBackup {
 
     /** Waits for all nodes, so that none falls behind. */
     private CompletionStage<?> write(Command command) {
-        return log.writeRows(command, ClusterBackup.WRITE_TIMEOUT)
-                .exceptionally(failure -> {
-                    throw AdminException.notStored(ClusterBackup.REPEAT);
-                })
+        return propose(command)
                 .thenCompose(written -> log.report(written.orElseThrow().position()));
+    }
+
+    private CompletionStage<Optional<LogClient.Written>> propose(Command command) {
+        return log.writeRows(command, ClusterBackup.WRITE_TIMEOUT).exceptionally(failure -> {
+            throw AdminException.notStored(ClusterBackup.REPEAT);
+        });
     }
 }

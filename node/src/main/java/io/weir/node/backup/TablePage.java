@@ -5,6 +5,7 @@ import io.weir.node.log.Change;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.policystate.ExpiringValues;
+import io.weir.node.policystate.PolicyTables;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.usage.DailyUsage;
 import io.weir.protocol.admin.RestoreReport;
@@ -32,11 +33,11 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
         Objects.requireNonNull(packed);
     }
 
-    /** Rows of consumers are larger than those of counts. */
+    /** Values of policies have up to 4 KiB, and rows of consumers are larger than those of counts. */
     static int size(String table) {
         if (table.equals(ExpiringValues.TABLE)) {
             return 200;
-        } // of up to 4 KiB
+        }
         return table.startsWith(Change.UNFOLLOWED) ? 10_000 : 2_000;
     }
 
@@ -48,13 +49,17 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
 
     boolean intact() {
         try {
-            return (table.equals(StoredConsumers.TABLE) || QuotaRows.isTable(table) || DailyUsage.isTable(table))
+            return (table.equals(StoredConsumers.TABLE)
+                            || QuotaRows.isTable(table)
+                            || DailyUsage.isTable(table)
+                            || PolicyTables.isTable(table))
                     && Rows.isName(table)
                     && Row.unpack(packed).stream()
                             .allMatch(row -> row.key().length > 0
                                     && row.key().length <= Row.MAX_KEY_BYTES
                                     && Arrays.compareUnsigned(from, row.key()) <= 0
-                                    && isBeforeEnd(row.key()));
+                                    && isBeforeEnd(row.key())
+                                    && PolicyTables.isIntact(table, row));
         } catch (IllegalArgumentException e) {
             return false;
         }

@@ -10,6 +10,7 @@ import io.weir.node.log.Table;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PolicyStates;
+import io.weir.policy.api.ClusterRecords;
 import io.weir.policy.api.ClusterState;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,7 @@ public final class ClusterPolicyStates implements PolicyStates {
     private final Limiters limiters;
     private final InstantSource clock;
     private final ExpiringValues values;
+    private final BoundedRecords records;
     private final AtomicLong sweptDay = new AtomicLong();
 
     public ClusterPolicyStates(ClusterLog log, Limiters limiters, InstantSource clock) {
@@ -45,6 +47,7 @@ public final class ClusterPolicyStates implements PolicyStates {
         this.limiters = limiters;
         this.clock = clock;
         values = new ExpiringValues(log, clock);
+        records = new BoundedRecords(log, clock, System::nanoTime);
     }
 
     @Override
@@ -155,6 +158,11 @@ public final class ClusterPolicyStates implements PolicyStates {
         @Override
         public CompletionStage<Void> remove(String key) {
             return values.remove(id(key));
+        }
+
+        @Override
+        public ClusterRecords records(ClusterRecords.Terms terms) {
+            return records.of(policy, terms);
         }
     }
 }

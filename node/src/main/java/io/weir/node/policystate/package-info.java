@@ -1,4 +1,4 @@
-/** The state that policy modules share over all nodes: limits, sums and values. */
+/** The state that policy modules share over all nodes: limits, sums, values and records. */
 @NullMarked
 package io.weir.node.policystate;
 

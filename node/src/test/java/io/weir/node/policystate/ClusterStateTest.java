@@ -8,17 +8,24 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.ClusterRecords;
+import io.weir.policy.api.ClusterRecords.Claim;
+import io.weir.policy.api.ClusterRecords.Found;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.LocalState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -155,5 +162,106 @@ class ClusterStateTest {
                     <= 2;
         });
         assertThat(result(state.get("new"))).contains("v");
+    }
+
+    private static final byte[] FIRST = {1};
+
+    /** Of records, whose clock passes without a step. */
+    private final AtomicLong elapsedMillis = new AtomicLong();
+
+    private final Instant recordsStart = Instant.now();
+    private volatile Duration clockStep = Duration.ZERO;
+
+    /** Room for ten claims, and for six of one owner. */
+    private List<ClusterRecords> records(boolean real, String policy, int valueBytes) {
+        long claim = (long) valueBytes + ClusterRecords.OVERHEAD_BYTES;
+        ClusterRecords.Terms terms = new ClusterRecords.Terms(Duration.ofHours(1), valueBytes, 10 * claim, 6 * claim);
+        InstantSource wall = () -> recordsStart.plusMillis(elapsedMillis.get()).plus(clockStep);
+        return real
+                ? IntStream.range(0, 3)
+                        .mapToObj(node -> new BoundedRecords(
+                                        ClusterLog.get(cluster.system(node)),
+                                        wall,
+                                        () -> elapsedMillis.get() * 1_000_000)
+                                .of(policy, terms))
+                        .toList()
+                : Collections.nCopies(3, new LocalState(wall).records(terms));
+    }
+
+    private void passMinutes(long minutes) {
+        elapsedMillis.addAndGet(minutes * 60_000);
+    }
+
+    private static Claim onlyClaim(List<ClusterRecords> records) {
+        List<ClusterRecords.Result> results = atOnce(node -> records.get(node).claim("o", "k", FIRST));
+        assertThat(results).filteredOn(Found.class::isInstance).hasSize(results.size() - 1);
+        return (Claim)
+                results.stream().filter(Claim.class::isInstance).findAny().orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyTheCurrentClaimChangesARecord(boolean real) {
+        List<ClusterRecords> records = records(real, "records", ClusterRecords.MAX_VALUE_BYTES);
+        Claim released = onlyClaim(records);
+        assertThat(result(released.release())).isTrue();
+        Claim expired = onlyClaim(records);
+        passMinutes(59);
+        assertThat(result(expired.renew())).isTrue();
+        passMinutes(59);
+        assertThat(result(records.get(1).get("o", "k")).map(Found::age)).contains(Duration.ofMinutes(59));
+        passMinutes(1);
+        Claim current = onlyClaim(records);
+
+        for (Claim former : List.of(released, expired)) {
+            assertThat(List.of(former.complete(new byte[2]), former.renew(), former.release()))
+                    .noneMatch(ClusterStateTest::result);
+        }
+        passMinutes(1);
+        current.renew(); // the next call does not know its result yet
+        assertThat(result(current.complete(new byte[ClusterRecords.MAX_VALUE_BYTES])))
+                .isTrue();
+        assertThat(List.of(current.renew(), current.release())).noneMatch(ClusterStateTest::result);
+        assertThat(result(records.get(2).get("o", "k")).orElseThrow().value()).hasSize(ClusterRecords.MAX_VALUE_BYTES);
+        assertThat(result(records.get(2).get("other", "k"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void recordsStayWithinTheirBoundsUntilTheyEnd(boolean real) {
+        List<ClusterRecords> records = records(real, "bounds", 1000);
+        AtomicInteger keys = new AtomicInteger();
+        Function<String, ClusterRecords.Result> claim =
+                owner -> result(records.get(0).claim(owner, "k" + keys.incrementAndGet(), FIRST));
+        Claim first = (Claim) claim.apply("a");
+        IntStream.range(0, 5).forEach(i -> assertThat(claim.apply("a")).isInstanceOf(Claim.class));
+        assertThat(claim.apply("a")).isEqualTo(ClusterRecords.Full.OWNER);
+        assertThat(atOnce(node -> records.get(node).claim("b", "k" + keys.incrementAndGet(), FIRST)))
+                .filteredOn(Claim.class::isInstance)
+                .hasSizeLessThanOrEqualTo(4);
+        Await.until(() -> "the store is full", () -> claim.apply("c") == ClusterRecords.Full.STORE);
+        assertThat(result(records.get(1).claim("a", "k1", FIRST))).isInstanceOf(Found.class);
+        result(first.release());
+        Await.until(() -> "room for one", () -> claim.apply("a") instanceof Claim);
+
+        passMinutes(60);
+        AtomicInteger claimed = new AtomicInteger();
+        Await.until(
+                () -> "expired records have made room",
+                () -> claimed.addAndGet(claim.apply("a") instanceof Claim ? 1 : 0) == 6);
+        assertThat(claim.apply("a")).isEqualTo(ClusterRecords.Full.OWNER);
+    }
+
+    @Test
+    void aStepOfTheClockEndsNoRecord() {
+        List<ClusterRecords> records = records(true, "steps", 10);
+        clockStep = Duration.ofDays(-400);
+        onlyClaim(records);
+        passMinutes(59);
+        clockStep = Duration.ofDays(400);
+        List<ClusterRecords.Result> later = atOnce(node -> records.get(node).claim("o", "k", FIRST));
+        clockStep = Duration.ZERO;
+
+        assertThat(later).allMatch(Found.class::isInstance);
     }
 }

@@ -38,6 +38,9 @@ public interface ClusterState {
     /** Removes the value or the claim. */
     CompletionStage<Void> remove(String key);
 
+    /** Larger values, with keys of their own. Call it when the filter is made. */
+    ClusterRecords records(ClusterRecords.Terms terms);
+
     interface Limit {
         /** Whether there was a token. Usually complete at once, without a message. */
         CompletionStage<Boolean> take(String key);

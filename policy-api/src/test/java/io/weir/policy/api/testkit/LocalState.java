@@ -1,5 +1,6 @@
 package io.weir.policy.api.testkit;
 
+import io.weir.policy.api.ClusterRecords;
 import io.weir.policy.api.ClusterState;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -17,6 +18,7 @@ public final class LocalState implements ClusterState {
     private final InstantSource clock;
     private final Map<List<Object>, Long> sums = new HashMap<>();
     private final Map<String, Value> values = new HashMap<>();
+    private final LocalRecords records;
 
     private record Value(String text, Instant until) {}
 
@@ -24,6 +26,7 @@ public final class LocalState implements ClusterState {
 
     public LocalState(InstantSource clock) {
         this.clock = clock;
+        records = new LocalRecords(clock);
     }
 
     @Override
@@ -83,6 +86,11 @@ public final class LocalState implements ClusterState {
     public synchronized CompletionStage<Void> remove(String key) {
         values.remove(key);
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public ClusterRecords records(ClusterRecords.Terms terms) {
+        return records.with(terms);
     }
 
     private Optional<String> find(String key) {

@@ -1,0 +1,43 @@
+package io.weir.node.policystate;
+
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.log.Rows;
+import java.util.List;
+
+/** How a backup restores the state of policies. It only adds, so that no key becomes free and no sum becomes lower. */
+public final class PolicyTables {
+    private static final List<String> SUMS = List.of(Change.UNFOLLOWED + "policy-sums@", Change.UNFOLLOWED + "spend@");
+    private static final int MAX_COLUMNS = 8;
+
+    private PolicyTables() {}
+
+    public static boolean isTable(String table) {
+        return table.equals(BoundedRecords.TABLE)
+                || table.equals(ExpiringValues.TABLE)
+                || SUMS.stream().anyMatch(table::startsWith);
+    }
+
+    public static boolean isIntact(String table, Row row) {
+        return !table.equals(BoundedRecords.TABLE) || BoundedRecords.isExported(row);
+    }
+
+    /** Commands that are independent of each other. The condition of one fails if the cluster has its key. */
+    public static List<Command> restore(String table, List<Row> rows, long nowMillis) {
+        if (table.equals(BoundedRecords.TABLE)) {
+            return rows.stream()
+                    .filter(row -> BoundedRecords.endMillis(row) > nowMillis)
+                    .map(BoundedRecords::restore)
+                    .toList();
+        }
+        if (table.equals(ExpiringValues.TABLE)) {
+            return rows.stream()
+                    .map(row -> Command.of(
+                            Rows.of(table, Rows.Op.EXPECT, List.of(new Row(row.key(), Row.NONE))),
+                            Rows.of(table, Rows.Op.PUT, List.of(row))))
+                    .toList();
+        }
+        return List.of(Command.of(Rows.add(table, rows, 0, MAX_COLUMNS)));
+    }
+}
