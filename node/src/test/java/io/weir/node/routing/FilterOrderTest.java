@@ -26,6 +26,7 @@ class FilterOrderTest {
             upstreams: [{ name: u, endpoints: ["127.0.0.1:1"], sticky: { learned: "header:X-S" } }]
             policies:
               - { name: security-headers, security-headers: {} }
+              - { name: idempotency, idempotency: {} }
               - { name: fault, fault: { abort: 503 } }
               - { name: compress, compress: {} }
               - { name: add-headers, add-headers: { response: { X-A: b } } }
@@ -113,9 +114,9 @@ class FilterOrderTest {
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter ExtAuthzFilter"
-                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
+                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
-                                + " FaultFilter StickyFilter");
+                                + " FaultFilter IdempotencyFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
                 .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");

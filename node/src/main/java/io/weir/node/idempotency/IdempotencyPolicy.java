@@ -1,0 +1,34 @@
+package io.weir.node.idempotency;
+
+import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
+import io.weir.policy.api.ClusterRecords;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The policy {@code idempotency}.
+ *
+ * @param scope whose keys are kept apart, besides those of consumers
+ * @param maxWait of a request whose key is in use
+ * @param clientShare of the store, from 0 to 1
+ */
+public record IdempotencyPolicy(
+        String name,
+        String header,
+        boolean required,
+        List<String> methods,
+        RequestKey scope,
+        Duration lifetime,
+        Duration maxWait,
+        int maxRequestBytes,
+        int maxResponseBytes,
+        long maxStoreBytes,
+        double clientShare)
+        implements Policy {
+
+    ClusterRecords.Terms terms() {
+        return new ClusterRecords.Terms(
+                lifetime, maxResponseBytes + KeyState.FIXED_BYTES, maxStoreBytes, (long) (maxStoreBytes * clientShare));
+    }
+}
