@@ -21,6 +21,10 @@ final class Backends implements AutoCloseable {
     static final String ID = "X-Id";
 
     private static final long SLOT_MILLIS = 700;
+
+    /** Long enough that faults hit requests which a backend has. */
+    private static final long ONCE_MILLIS = 500;
+
     private static final String CONFIGURATION =
             """
             weir: 1
@@ -36,6 +40,7 @@ final class Backends implements AutoCloseable {
               - { name: share, rate-limit: { key: "header:X-Key", rate: %2$d/s, burst: %3$d } }
               - { name: quota, rate-limit: { key: "header:X-Key", quota: { requests: %d, per: year, zone: %s } } }
               - { name: credit, rate-limit: { key: "header:X-Key", quota: { requests: 10000, per: year, zone: %5$s } } }
+              - { name: once, idempotency: { header: X-Key, scope: route, client-share: 100%%, wait: 200ms } }
               - { name: calm, rate-limit: { key: "header:X-Key", rate: 1000/s } }
             consumers:
               - { name: first, groups: [none] }
@@ -46,6 +51,7 @@ final class Backends implements AutoCloseable {
               - { name: quota, match: { path: /quota/** }, policies: [quota], to: plain }
               - { name: credit, match: { path: /credit/** }, policies: [credit], to: plain }
               - { name: slots, match: { path: /slots/** }, to: slots }
+              - { name: once, match: { path: /once/** }, policies: [once], to: plain }
               - { name: session, match: { path: /session/** }, to: session }
               - { name: cookie, match: { path: /cookie/** }, to: cookie }
             """;
@@ -68,11 +74,13 @@ final class Backends implements AutoCloseable {
             if (exchange.getRequestURI().getPath().startsWith("/slots/")) {
                 Await.sleep(SLOT_MILLIS);
             }
-            history.add(new Forwarded(
-                    arrived,
-                    history.now(),
-                    Long.parseLong(exchange.getRequestHeaders().getFirst(ID))));
-            exchange.getResponseHeaders().add(NAME, name);
+            long id = Long.parseLong(exchange.getRequestHeaders().getFirst(ID));
+            history.add(new Forwarded(arrived, history.now(), id));
+            boolean once = exchange.getRequestURI().getPath().startsWith("/once/");
+            if (once) {
+                Await.sleep(ONCE_MILLIS);
+            }
+            exchange.getResponseHeaders().add(NAME, once ? OnceChecks.response(id) : name);
             exchange.sendResponseHeaders(200, -1);
         }
     }

@@ -60,6 +60,21 @@ class CheckerTest {
     }
 
     @Test
+    void anIdempotencyKeyIsJudgedByTheBackendAndByItsReplays() {
+        Event lost = request(1, C1, Route.ONCE, 0, "");
+        Event forwarded = new Event.Forwarded(1_000, 1_001, 1);
+        Event again = new Event.Forwarded(2_000, 2_001, 2);
+
+        assertThat(broken(lost, forwarded, request(2, C2, Route.ONCE, 200, OnceChecks.response(1))))
+                .isEmpty();
+        assertThat(broken(lost, forwarded, request(2, C2, Route.ONCE, 0, ""), again))
+                .containsExactly(Promise.ONCE);
+        assertThat(broken(lost, forwarded, forwarded)).as("a retry").containsExactly(Promise.ONCE);
+        assertThat(broken(lost, forwarded, request(2, C2, Route.ONCE, 200, OnceChecks.response(7))))
+                .containsExactly(Promise.ONCE);
+    }
+
+    @Test
     void aChangeWithoutAResponseMayTakeEffectOrNot() {
         Event added = change(0, C1, Operation.ADD, 201);
         Event unknown = change(1, C1, Operation.DELETE, 0);

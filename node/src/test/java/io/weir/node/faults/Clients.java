@@ -54,8 +54,10 @@ final class Clients {
         String cookie = route == Route.COOKIE ? cookies.get(key) : null;
         String headers = "X-Key: " + secret(key) + "\r\n" + Backends.ID + ": " + id + "\r\n"
                 + (cookie == null ? "" : "Cookie: " + cookie + "\r\n");
+        // Requests with one idempotency key must have one path.
+        String path = "/" + route + "/" + (route == Route.ONCE ? key : host);
         long at = history.now();
-        Answer response = send(machines.listener(host), "GET", "/" + route + "/" + host, headers, "");
+        Answer response = send(machines.listener(host), route == Route.ONCE ? "POST" : "GET", path, headers, "");
         if (route == Route.COOKIE) {
             response.header("set-cookie").ifPresent(value -> cookies.put(key, value.split(";")[0]));
         }

@@ -91,6 +91,8 @@ sealed interface Event {
         CREDIT,
         /** A concurrency limit. */
         SLOTS,
+        /** A POST with an idempotency key. */
+        ONCE,
         /** Far below its rate limit. Each host has its own route, so that usage can be told apart. */
         CALM,
         /** Sticky by {@code sticky.key}. */

@@ -38,6 +38,7 @@ final class ModelCluster {
         FILLS_BUCKETS_IN_A_CRASH(Promise.RATES),
         FORGETS_QUOTAS_IN_A_CRASH(Promise.QUOTAS),
         FREES_SLOTS_IN_A_CRASH(Promise.SLOTS),
+        FORGETS_IDEMPOTENCY_KEYS_IN_A_CRASH(Promise.ONCE),
         FAILS_WHILE_ANY_NODE_IS_DOWN(Promise.SERVED),
         FORGETS_SESSIONS_IN_A_CRASH(Promise.SESSIONS),
         FORGETS_USAGE_IN_A_CRASH(Promise.USAGE),
@@ -64,6 +65,7 @@ final class ModelCluster {
     private final Set<String> revoked = new HashSet<>();
     private final Map<String, Integer> quotas = new HashMap<>();
     private final Map<String, String> sessions = new HashMap<>();
+    private final Map<String, Long> firstRequests = new HashMap<>();
     private final Map<Host, Long> usage = new EnumMap<>(Host.class);
     private final Deque<Long> slotEnds = new ArrayDeque<>();
     private double tokens = LimitChecks.BURST;
@@ -107,6 +109,7 @@ final class ModelCluster {
                 case FILLS_BUCKETS_IN_A_CRASH -> tokens = LimitChecks.BURST;
                 case FORGETS_QUOTAS_IN_A_CRASH -> quotas.clear();
                 case FREES_SLOTS_IN_A_CRASH -> slotEnds.clear();
+                case FORGETS_IDEMPOTENCY_KEYS_IN_A_CRASH -> firstRequests.clear();
                 case FORGETS_SESSIONS_IN_A_CRASH -> sessions.clear();
                 case FORGETS_USAGE_IN_A_CRASH -> usage.clear();
                 default -> {}
@@ -152,6 +155,7 @@ final class ModelCluster {
             request(host, Route.CALM, "calm", 200, "");
             usage.merge(host, 1L, Long::sum);
         }
+        once(host, "once-" + now / 20_000);
         String session = "session-" + random.nextInt(10);
         request(host, Route.SESSION, session, 200, sessions.computeIfAbsent(session, key -> "" + random.nextInt(3)));
         keys.stream().skip(random.nextInt(keys.size() + 1)).findFirst().ifPresent(key -> read(host, key));
@@ -178,6 +182,15 @@ final class ModelCluster {
         if (random.nextBoolean()) {
             revoked.add(key);
             history.add(new Change(now + 2, now + 3, host, Operation.REVOKE, key, 200, 0, "", List.of()));
+        }
+    }
+
+    private void once(Host host, String key) {
+        long id = ++ids;
+        long first = firstRequests.computeIfAbsent(key, absent -> id);
+        history.add(new Request(now, now + 1, id, host, Route.ONCE, key, 200, OnceChecks.response(first)));
+        if (first == id) {
+            history.add(new Forwarded(now, now + 1, id));
         }
     }
 

@@ -10,6 +10,7 @@ enum Promise {
     RATES("rate limits hold", "limits.md"),
     QUOTAS("quotas hold", "limits.md"),
     SLOTS("concurrency limits hold", "concurrency.md"),
+    ONCE("at most one request with an idempotency key reaches the backend", "policies/idempotency.md"),
     SERVED("clients far below a limit are served on the majority's side", "limits.md"),
     SESSIONS("sessions stay with their endpoint", "balancing.md"),
     USAGE("usage adds up", "usage.md"),

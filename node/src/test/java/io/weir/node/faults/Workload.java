@@ -25,6 +25,7 @@ final class Workload {
     private static final int TICKS_OF_A_QUOTA = 50;
 
     private static final int TICKS_OF_A_NEW_SESSION = 10;
+    private static final int TICKS_OF_AN_IDEMPOTENCY_KEY = 4;
     private static final int CREDIT_KEYS = 100;
     private static final int CALM_KEYS = 20;
 
@@ -71,6 +72,7 @@ final class Workload {
         if (tick % 2 == 0) {
             request(Route.SLOTS, "all");
         }
+        request(Route.ONCE, "once-" + recent(tick / TICKS_OF_AN_IDEMPOTENCY_KEY + 1, 1));
         request(Route.CALM, "calm-" + (random.nextBoolean() ? 0 : random.nextInt(CALM_KEYS)));
         request(Route.CREDIT, "credit-" + random.nextInt(CREDIT_KEYS));
         request(Route.QUOTA, "quota-" + recent(tick / TICKS_OF_A_QUOTA + 1, 1));
