@@ -174,6 +174,8 @@ final class ControlWiring {
 
         dns.registerMetrics(telemetry);
         usage.registerMetrics(telemetry);
+        ClusterPolicyStates policyStates = new ClusterPolicyStates(log, limits, InstantSource.system());
+        policyStates.registerMetrics(telemetry);
 
         NodeServices node = NodeServices.NONE
                 .with(Snapshots.class, snapshots)
@@ -186,7 +188,7 @@ final class ControlWiring {
                 .with(SessionService.class, sessions)
                 .with(Caches.class, cache.caches())
                 .with(StoredConsumers.class, consumers)
-                .with(PolicyStates.class, new ClusterPolicyStates(log, limits, InstantSource.system()))
+                .with(PolicyStates.class, policyStates)
                 .awaiting(tokens::caughtUp);
         for (NodeModule module : NodeModule.all()) {
             node = module.start(system, node, telemetry);

@@ -13,10 +13,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,6 +46,7 @@ public final class BoundedRecords {
     private final LongSupplier nanos;
     private final AtomicLong nextSweepNanos;
     private final AtomicLong sweeps = new AtomicLong();
+    private final Map<String, Double> fill = new ConcurrentHashMap<>();
 
     /** A scan from the first row would have to skip all that were removed recently. */
     private volatile byte[] sweptUntil = FIRST_END;
@@ -65,6 +68,11 @@ public final class BoundedRecords {
 
     public ClusterRecords of(String policy, ClusterRecords.Terms terms) {
         return new Store(policy, terms);
+    }
+
+    /** The used part of each policy's store, as of this node's last new key. */
+    Map<String, Double> fill() {
+        return Map.copyOf(fill);
     }
 
     public static CompletionStage<Page> export(ClusterLog log, byte[] from) {
@@ -195,7 +203,7 @@ public final class BoundedRecords {
         @Override
         public CompletionStage<Result> claim(String owner, String key, byte[] value) {
             byte[] ownerHash = Arrays.copyOf(Sha256.of(policy + '\n' + owner), RecordHead.HASH_BYTES);
-            Held held = new Held(id(owner, key), ownerHash, terms.checked(value), terms);
+            Held held = new Held(policy, id(owner, key), ownerHash, terms.checked(value), terms);
             CompletionStage<Result> result = held.insert(CLAIM_ATTEMPTS);
             sweepIfDue();
             return result;
@@ -203,6 +211,7 @@ public final class BoundedRecords {
     }
 
     private final class Held implements ClusterRecords.Claim {
+        private final String policy;
         private final byte[] id;
         private final byte[] owner;
         private final byte[] first;
@@ -212,7 +221,8 @@ public final class BoundedRecords {
         /** A guess: a write without a reply may have changed it. */
         private volatile RecordHead known;
 
-        Held(byte[] id, byte[] owner, byte[] first, ClusterRecords.Terms terms) {
+        Held(String policy, byte[] id, byte[] owner, byte[] first, ClusterRecords.Terms terms) {
+            this.policy = policy;
             this.id = id;
             this.owner = owner;
             this.first = first;
@@ -240,11 +250,13 @@ public final class BoundedRecords {
                 });
             }
             return reply.thenCompose(written -> written.isPresent()
-                    ? CompletableFuture.completedFuture(inserted(written.get().refused()))
+                    ? CompletableFuture.completedFuture(inserted(written.get()))
                     : read(id).thenCompose(record -> taken(record, attempts - 1)));
         }
 
-        private ClusterRecords.Result inserted(Set<Integer> withoutRoom) {
+        private ClusterRecords.Result inserted(LogClient.Written written) {
+            fill.put(policy, Math.min(1, (double) written.counts().get(0) / terms.maxBytes()));
+            Set<Integer> withoutRoom = written.refused();
             if (withoutRoom.isEmpty()) {
                 return this;
             }

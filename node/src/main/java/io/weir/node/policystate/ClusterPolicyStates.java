@@ -10,6 +10,7 @@ import io.weir.node.log.Table;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PolicyStates;
+import io.weir.node.support.Metrics;
 import io.weir.policy.api.ClusterRecords;
 import io.weir.policy.api.ClusterState;
 import io.weir.protocol.hash.Sha256;
@@ -53,6 +54,10 @@ public final class ClusterPolicyStates implements PolicyStates {
     @Override
     public ClusterState of(Policy policy) {
         return new State(policy.name());
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        metrics.gauges("weir.policy.store.used.ratio", "Used part of a policy's store", "policy", records::fill);
     }
 
     static long millis(Instant time) {

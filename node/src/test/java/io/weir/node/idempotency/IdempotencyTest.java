@@ -491,6 +491,19 @@ class IdempotencyTest {
         assertThat(streams).hasValue(2);
     }
 
+    @Test
+    void aStreamThatIsRefusedAfterItsResponseHasBegunCountsAsSent() {
+        FrameBackend frames = FrameBackend.answering(request -> request.wire()
+                .headers(request.stream(), false, ":status", "200", "content-length", "5")
+                .reset(request.stream(), Http2Code.REFUSED_STREAM.number()));
+        start("", TestBackend.playing(frames::play));
+        gateway.change(document("").replace("name: u,", "name: u, protocol: h2,"));
+
+        assertThat(post(KEY).problem()).isEqualTo("connection-lost");
+        assertThat(post(KEY).problem()).isEqualTo(UNKNOWN);
+        assertThat(frames.requests()).hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLargeResponseGoesOnlyToTheFirstClient(boolean chunked) {

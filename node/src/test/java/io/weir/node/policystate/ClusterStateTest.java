@@ -253,6 +253,15 @@ class ClusterStateTest {
     }
 
     @Test
+    void reportsHowFullAStoreIs() {
+        BoundedRecords store = new BoundedRecords(ClusterLog.get(cluster.system(0)), () -> recordsStart, () -> 0);
+        result(store.of("fill", new ClusterRecords.Terms(Duration.ofDays(1), 744, 4000, 4000))
+                .claim("o", "k", FIRST));
+
+        assertThat(store.fill()).containsEntry("fill", 0.25);
+    }
+
+    @Test
     void aStepOfTheClockEndsNoRecord() {
         List<ClusterRecords> records = records(true, "steps", 10);
         clockStep = Duration.ofDays(-400);
