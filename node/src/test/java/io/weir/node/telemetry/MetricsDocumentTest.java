@@ -10,6 +10,7 @@ import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
@@ -18,6 +19,7 @@ import io.weir.node.kubernetes.KubernetesWiring;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.membership.Membership;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.policystate.ClusterPolicyStates;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
@@ -76,6 +78,8 @@ class MetricsDocumentTest {
             Voters.get(system).registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
+            new ClusterPolicyStates(ClusterLog.get(system), FakePorts.NO_LIMITS, InstantSource.system())
+                    .registerMetrics(metrics);
             new ClusterConcurrency(system).registerMetrics(metrics);
             ClusterSessions.start(system, ClusterCalls.start(system), snapshots, folder)
                     .registerMetrics(metrics);
