@@ -180,6 +180,8 @@ final class ControlWiring {
 
         dns.registerMetrics(telemetry);
         usage.registerMetrics(telemetry);
+        ClusterPolicyStates policyStates = new ClusterPolicyStates(system, limits, InstantSource.system());
+        policyStates.registerMetrics(telemetry);
 
         ClusterSpending spending = new ClusterSpending(system, InstantSource.system());
         SharedTokens backendTokens = new SharedTokens(
@@ -207,7 +209,7 @@ final class ControlWiring {
                 .with(SessionService.class, sessions)
                 .with(Caches.class, cache.caches())
                 .with(StoredConsumers.class, consumers)
-                .with(PolicyStates.class, new ClusterPolicyStates(system, limits, InstantSource.system()))
+                .with(PolicyStates.class, policyStates)
                 .awaiting(tokens::caughtUp);
         for (NodeModule module : NodeModule.all()) {
             node = module.start(system, node, telemetry);

@@ -7,6 +7,8 @@ import io.weir.node.policystate.decide.SumKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PolicyStates;
+import io.weir.node.support.Metrics;
+import io.weir.policy.api.ClusterRecords;
 import io.weir.policy.api.ClusterState;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
@@ -33,17 +35,23 @@ public final class ClusterPolicyStates implements PolicyStates {
 
     private final ExpiringValues values;
     private final ClusterSums sums;
+    private final BoundedRecords records;
 
     public ClusterPolicyStates(ActorSystem<?> system, Limiters limiters, InstantSource clock) {
         ClusterLog log = ClusterLog.get(system);
         this.limiters = limiters;
         sums = new ClusterSums(system, clock);
         values = new ExpiringValues(log, clock);
+        records = new BoundedRecords(log, clock, System::nanoTime);
     }
 
     @Override
     public ClusterState of(Policy policy) {
         return new State(policy.name());
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        metrics.gauges("weir.policy.store.used.ratio", "Used part of a policy's store", "policy", records::fill);
     }
 
     static long millis(Instant time) {
@@ -140,6 +148,11 @@ public final class ClusterPolicyStates implements PolicyStates {
         @Override
         public CompletionStage<Void> remove(String key) {
             return values.remove(id(key));
+        }
+
+        @Override
+        public ClusterRecords records(ClusterRecords.Terms terms) {
+            return records.of(policy, terms);
         }
     }
 }

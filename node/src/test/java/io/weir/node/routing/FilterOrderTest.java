@@ -28,6 +28,7 @@ class FilterOrderTest {
               - { name: security-headers, security-headers: {} }
               - { name: budget, budget: { key: route, balance: 1, prices: { m: { input: 1, output: 1 } } } }
               - { name: models, models: { routes: [{ model: m, to: u }] } }
+              - { name: idempotency, idempotency: {} }
               - { name: fault, fault: { abort: 503 } }
               - { name: compress, compress: {} }
               - { name: add-headers, add-headers: { response: { X-A: b } } }
@@ -116,9 +117,9 @@ class FilterOrderTest {
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter McpFilter AuthorizeFilter ExtAuthzFilter"
-                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
+                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
-                                + " FaultFilter ModelsFilter BudgetFilter ToolListFilter StickyFilter");
+                                + " FaultFilter IdempotencyFilter ModelsFilter BudgetFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
                 .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");
