@@ -110,6 +110,12 @@ enum Kind {
             "id state count status type route last cause | upstream endpoint first",
             "id"),
     ALERTS("alert", "alerts", "alerts", "name state since value when", "name"),
+    PLANS(
+            "plan",
+            "config/plans",
+            "objects",
+            "name ROUTES=value/routes APIS=value/apis RATE=value/rate QUOTA=value/quota BUDGET=value/budget APPROVAL=value/approval | part",
+            "name"),
     PARTS("part", "config/parts", "parts", "name format bytes objects", "name"),
     REVISIONS("revision", "config/revisions", "revisions", "REVISION=id state at by changes message", "id"),
     AUDIT(

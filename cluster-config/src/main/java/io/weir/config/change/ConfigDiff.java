@@ -7,9 +7,11 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
+import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Upstream;
+import io.weir.config.model.Webhook;
 import io.weir.protocol.admin.ConfigReport;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,17 +32,25 @@ public final class ConfigDiff {
         ConfigDiff diff = new ConfigDiff();
         diff.compare(ResourceChange.Kind.LISTENER, before.listeners(), after.listeners(), Listener::name);
         diff.compare(ResourceChange.Kind.UPSTREAM, before.upstreams(), after.upstreams(), Upstream::name);
-        diff.compare(ResourceChange.Kind.POLICY, before.policies(), after.policies(), Policy::name);
+        diff.compare(ResourceChange.Kind.POLICY, written(before), written(after), Policy::name);
         diff.compare(ResourceChange.Kind.API, before.apis(), after.apis(), Api::name);
         diff.compare(ResourceChange.Kind.ROUTE, before.routes(), after.routes(), Route::name);
         diff.compare(ResourceChange.Kind.CONSUMER, before.consumers(), after.consumers(), Consumer::name);
         diff.compare(ResourceChange.Kind.CERTIFICATE, before.certificates(), after.certificates(), Certificate::name);
         diff.compare(ResourceChange.Kind.ALERT, before.alerts(), after.alerts(), Alert::name);
+        diff.compare(ResourceChange.Kind.PLAN, before.plans(), after.plans(), Plan::name);
+        diff.compare(ResourceChange.Kind.WEBHOOK, before.webhooks(), after.webhooks(), Webhook::name);
         if (!before.defaults().equals(after.defaults())) {
             diff.changes.add(
                     new ResourceChange(ResourceChange.Kind.DEFAULTS, "authorize", ResourceChange.ChangeType.CHANGED));
         }
         return List.copyOf(diff.changes);
+    }
+
+    private static List<Policy> written(GatewayConfig config) {
+        return config.policies().stream()
+                .filter(policy -> !Policy.isImplied(policy.name()))
+                .toList();
     }
 
     /** The API keys that no consumer has any longer. */
@@ -83,6 +93,8 @@ public final class ConfigDiff {
             CONSUMER,
             CERTIFICATE,
             ALERT,
+            PLAN,
+            WEBHOOK,
             /** The name of the change is the changed field. */
             DEFAULTS
         }

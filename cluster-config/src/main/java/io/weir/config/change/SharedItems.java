@@ -29,6 +29,8 @@ public final class SharedItems {
                 share(before.consumers(), next.consumers(), Consumer::name),
                 share(before.certificates(), next.certificates(), Certificate::name),
                 next.alerts(),
+                next.plans(),
+                next.webhooks(),
                 next.defaults());
     }
 

@@ -3,6 +3,7 @@ package io.weir.config.model;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,9 +18,21 @@ public record GatewayConfig(
         List<Consumer> consumers,
         List<Certificate> certificates,
         List<Alert> alerts,
+        List<Plan> plans,
+        List<Webhook> webhooks,
         Defaults defaults) {
     public static final GatewayConfig EMPTY = new GatewayConfig(
-            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Defaults.NONE);
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Defaults.NONE);
 
     public GatewayConfig {
         listeners = List.copyOf(listeners);
@@ -30,6 +43,8 @@ public record GatewayConfig(
         consumers = List.copyOf(consumers);
         certificates = List.copyOf(certificates);
         alerts = List.copyOf(alerts);
+        plans = List.copyOf(plans);
+        webhooks = List.copyOf(webhooks);
     }
 
     /**
@@ -46,6 +61,10 @@ public record GatewayConfig(
             Map<String, Importance> importance,
             Map<String, Scope> parts) {
         public static final Defaults NONE = new Defaults(false, PathHandling.NONE, Map.of(), Map.of());
+    }
+
+    public Optional<Plan> plan(String name) {
+        return plans.stream().filter(plan -> plan.name().equals(name)).findFirst();
     }
 
     /** The names of endpoints that have to be looked up. */

@@ -28,6 +28,11 @@ public interface Policy {
         return List.of();
     }
 
+    /** Whether the reader has made this policy, from plans or from the target of a route. No written name begins so. */
+    static boolean isImplied(String name) {
+        return name.startsWith("@");
+    }
+
     /** The parts of the key that it counts requests by. They are checked against the route. */
     default List<RequestKey> requestKeys() {
         return List.of();
@@ -84,6 +89,11 @@ public interface Policy {
                 throw new IllegalArgumentException(name + " has no limit for the plan " + plan);
             }
             return new RateLimit(name + '/' + plan, keys, own, whenOwnerLost, Map.of(), cost, shadow);
+        }
+
+        /** Names the counts of its quota. The top-level plans share theirs, so that a change of plan keeps them. */
+        public String counter() {
+            return name.startsWith(Plan.POLICY + '/') ? Plan.POLICY : name;
         }
 
         /** This limit, followed by the limit of each plan. */

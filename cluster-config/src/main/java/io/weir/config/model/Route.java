@@ -37,11 +37,30 @@ public record Route(
         this(name, match, policies, action, rewrite, request, response, Optional.empty());
     }
 
+    /** Also for its branches. */
+    public Route withPolicies(List<String> others) {
+        Action own = action instanceof Action.Split split
+                ? new Action.Split(split.branches().stream()
+                        .map(branch -> new Action.Branch(
+                                branch.weight(), branch.route().withPolicies(others)))
+                        .toList())
+                : action;
+        return new Route(name, match, others, own, rewrite, request, response, files);
+    }
+
+    /** The name of the policy that responds for it, such as {@code @portal/NAME}. */
+    public Optional<String> target() {
+        return policies.stream()
+                .filter(policy -> Policy.isImplied(policy) && policy.endsWith("/" + name))
+                .findFirst();
+    }
+
     /** Where its requests go, for people. */
     public List<String> describe() {
         return files.map(folder -> List.of("files " + folder.root() + ", then "
                         + folder.fallbackFile()
                                 .orElseGet(() -> action.describe().get(0))))
+                .or(() -> target().map(policy -> List.of(policy.substring(1, policy.indexOf('/')))))
                 .orElseGet(action::describe);
     }
 

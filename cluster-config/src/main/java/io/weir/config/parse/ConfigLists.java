@@ -16,6 +16,7 @@ import io.weir.config.parse.SyntaxNode.ListItemSink;
 import io.weir.config.size.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ final class ConfigLists implements ListItemSink {
     private final ParsedText before;
     private final Deque<ListOffsets.Run<ListId>> leftOut;
     private final Map<ListId, ListOffsets.Collector> reusable = new HashMap<>();
+    private final List<Policy> targets = new ArrayList<>();
     private int partOffset;
     private int leftOutBefore;
     private boolean displaced;
@@ -63,7 +66,7 @@ final class ConfigLists implements ListItemSink {
         upstreams = list("upstreams", UpstreamReader::read);
         policies = list("policies", ConfigLists::readPolicy);
         apis = list("apis", ApiReader::read);
-        routes = list("routes", RouteReader::read);
+        routes = list("routes", fields -> RouteReader.read(fields, targets::add));
         consumers = list("consumers", ConsumerReader::read);
         certificates = list("certificates", CertificateReader::read);
     }
@@ -134,6 +137,17 @@ final class ConfigLists implements ListItemSink {
         consumers.reused.forEach(consumer -> ConsumerReader.registerReused(reading, consumer));
     }
 
+    /** Adds the targets of routes to the policies. Call after all items are read. */
+    void keepTargets() {
+        Set<String> reused =
+                routes.reused.stream().flatMap(route -> route.target().stream()).collect(Collectors.toSet());
+        before.document().policies().stream()
+                .filter(policy -> reused.contains(policy.name()))
+                .forEach(targets::add);
+        targets.sort(Comparator.comparing(Policy::name));
+        policies.items.addAll(targets);
+    }
+
     /** Whether every omitted range lined up with an item boundary of its list. */
     boolean isWhole() {
         return !displaced && leftOut.isEmpty();
@@ -154,7 +168,7 @@ final class ConfigLists implements ListItemSink {
     /** Reads one of {@code policies}. Null if it is not a valid policy. */
     private static @Nullable Policy readPolicy(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.POLICY, fields);
-        List<Optional<? extends Policy>> read = PolicyKind.all().stream()
+        List<Optional<? extends Policy>> read = PolicyKind.where(false).stream()
                 .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
                 .toList();
         fields.elsewhere("jwt", "authenticate: { jwt: … }")
@@ -162,8 +176,12 @@ final class ConfigLists implements ListItemSink {
                 .elsewhere("mirror", "mirror of a route")
                 .reserved("body", "timeout")
                 .end();
-        if (PolicyKind.all().stream().filter(kind -> fields.has(kind.word())).count() != 1) {
-            String kinds = PolicyKind.all().stream().map(PolicyKind::word).collect(Collectors.joining(", "));
+        if (PolicyKind.where(false).stream()
+                        .filter(kind -> fields.has(kind.word()))
+                        .count()
+                != 1) {
+            String kinds =
+                    PolicyKind.where(false).stream().map(PolicyKind::word).collect(Collectors.joining(", "));
             fields.mistakes().add(fields.place(), "a policy must have exactly one kind", "one of " + kinds);
         }
         return read.stream().flatMap(Optional::stream).findFirst().orElse(null);

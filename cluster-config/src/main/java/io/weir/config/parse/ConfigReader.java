@@ -3,6 +3,8 @@ package io.weir.config.parse;
 import io.weir.config.model.Alert;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.GatewayConfig.Defaults;
+import io.weir.config.model.Plan;
+import io.weir.config.model.Webhook;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ReadContext.NameRegistry;
@@ -112,6 +114,10 @@ public final class ConfigReader {
                 fields.mistake("defaults", "applies to all parts", "defaults in the part main only");
             }
         }
+        lists.keepTargets();
+        List<Plan> plans = PlanReader.readAll(roots, lists);
+        List<Webhook> webhooks = WebhookReader.readAll(roots);
+        PlanReader.apply(plans, lists);
         List<Alert> alerts = new ArrayList<>();
         for (MappingReader fields : roots) {
             alerts.addAll(AlertReader.readAll(fields, lists, alerts.size()));
@@ -132,6 +138,8 @@ public final class ConfigReader {
                 lists.consumers.items,
                 lists.certificates.items,
                 alerts,
+                plans,
+                webhooks,
                 defaults);
     }
 

@@ -20,8 +20,17 @@ import org.yaml.snakeyaml.error.YAMLException;
 
 /** The text of one part with its objects, for reading and editing them one by one. Immutable. */
 public final class PartText {
-    public static final List<String> SECTIONS =
-            List.of("listeners", "upstreams", "policies", "apis", "routes", "consumers", "certificates", "alerts");
+    public static final List<String> SECTIONS = List.of(
+            "listeners",
+            "upstreams",
+            "policies",
+            "apis",
+            "routes",
+            "consumers",
+            "certificates",
+            "alerts",
+            "plans",
+            "webhooks");
 
     private final ListOffsets<String> offsets;
     private final Map<String, List<Item>> sections;

@@ -9,12 +9,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,8 @@ public record PolicyKind<P extends Policy>(
         /** Rejects requests: a route with it is stricter than one without it. */
         GUARDS,
         ONCE_PER_ROUTE,
+        /** Its word is a field of routes, in place of {@code to}, and no kind in {@code policies}. Its filter responds. */
+        TARGET,
         /** Not allowed on routes where the gateway responds itself. */
         NEEDS_UPSTREAM,
         /** Cannot be combined with {@code grpc-web} or {@code transcode}. */
@@ -87,6 +91,7 @@ public record PolicyKind<P extends Policy>(
 
         final List<Provider> providers;
         final List<PolicyKind<?>> all;
+        final Map<Boolean, List<PolicyKind<?>>> byTarget;
         final Map<Class<?>, PolicyKind<?>> byType;
 
         /** The node's own come first, in the order of their file. The order of jars is not defined, so the others go by name. */
@@ -99,6 +104,7 @@ public record PolicyKind<P extends Policy>(
             all = providers.stream()
                     .flatMap(provider -> provider.kinds().stream())
                     .toList();
+            byTarget = all.stream().collect(Collectors.partitioningBy(kind -> kind.has(Rule.TARGET)));
             Set<String> words = new HashSet<>(Set.of("name"));
             Map<Class<?>, PolicyKind<?>> types = new HashMap<>();
             for (PolicyKind<?> kind : all) {
@@ -113,6 +119,10 @@ public record PolicyKind<P extends Policy>(
 
     public static List<PolicyKind<?>> all() {
         return Registry.current.all;
+    }
+
+    static List<PolicyKind<?>> where(boolean target) {
+        return Objects.requireNonNull(Registry.current.byTarget.get(target));
     }
 
     public static List<Provider> providers() {

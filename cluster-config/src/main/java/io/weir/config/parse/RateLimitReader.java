@@ -10,10 +10,12 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads {@code rate-limit} of a policy. */
 public final class RateLimitReader {
@@ -119,16 +121,29 @@ public final class RateLimitReader {
 
     /** @param inherited has the rate or the quota that {@code fields} leave out */
     private static Policy.Allowance allowance(MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
+        if (!fields.flag("unlimited", false)) {
+            return limited(fields, inherited, cost);
+        }
+        if (hasLimit(fields)) {
+            fields.mistake("unlimited", "cannot be combined with rate, burst and quota", "a limit, or unlimited");
+        }
+        return Policy.Allowance.of(0, 0);
+    }
+
+    /** Also makes all three known. */
+    private static boolean hasLimit(MappingReader fields) {
+        return !Stream.of("rate", "burst", "quota")
+                .map(fields::json)
+                .filter(Objects::nonNull)
+                .toList()
+                .isEmpty();
+    }
+
+    private static Policy.Allowance limited(MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
         Optional<String> rate = fields.value("rate", text -> rate(text).map(valid -> text), RATE);
         Optional<Long> given = fields.value("burst", RateLimitReader::burst, "a whole number from 1 to " + MAX_BURST);
         Optional<Policy.Quota> quota =
                 fields.child("quota", QUOTA).map(child -> quota(child, cost)).or(inherited::quota);
-        if (fields.flag("unlimited", false)) {
-            if (fields.has("rate") || fields.has("burst") || fields.has("quota")) {
-                fields.mistake("unlimited", "cannot be combined with rate, burst and quota", "a limit, or unlimited");
-            }
-            return Policy.Allowance.of(0, 0);
-        }
         if (!fields.has("rate") && (!fields.has("quota") || given.isPresent())) {
             fields.missing("rate", RATE);
         }
@@ -142,6 +157,12 @@ public final class RateLimitReader {
             fields.mistake("burst", "is " + burst + ", less than the cost of one request", "at least " + cost.tokens());
         }
         return new Policy.Allowance(perSecond, burst, quota);
+    }
+
+    /** The limits of an item of the top-level {@code plans}, which may have none. */
+    static Policy.Allowance ofPlan(MappingReader fields) {
+        Policy.Allowance none = Policy.Allowance.of(0, 0);
+        return hasLimit(fields) ? limited(fields, none, Policy.Cost.ONE) : none;
     }
 
     private static Policy.Quota quota(MappingReader fields, Policy.Cost cost) {

@@ -57,7 +57,9 @@ record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Ob
             ROUTE,
             CONSUMER,
             CERTIFICATE,
-            ALERT;
+            ALERT,
+            PLAN,
+            WEBHOOK;
 
             String word() {
                 return EnumNames.of(this);

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import com.google.re2j.Pattern;
+import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
@@ -14,8 +15,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads one of {@code routes}. */
 final class RouteReader {
@@ -29,7 +32,8 @@ final class RouteReader {
 
     private RouteReader() {}
 
-    static Route read(MappingReader fields) {
+    /** @param targets takes the policy that responds for the route, if it has one */
+    static Route read(MappingReader fields, Consumer<Policy> targets) {
         String name = fields.reading().names().declare(NameRegistry.Kind.ROUTE, fields);
         Optional<MappingReader> matching = fields.child("match", "a mapping such as { path: /search }");
         int priority = fields.integer("priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
@@ -48,6 +52,15 @@ final class RouteReader {
                         new Match.Extras(
                                 rank, false, List.of(), List.of(), Optional.empty(), Optional.empty(), List.of())));
         List<String> policies = policies(fields);
+        for (PolicyKind<?> kind : PolicyKind.where(true)) {
+            Optional<? extends Policy> target = kind.reader().apply("@" + kind.word() + "/" + name, fields);
+            if (target.isPresent()) {
+                targets.accept(target.get());
+                policies = Stream.concat(
+                                policies.stream(), Stream.of(target.get().name()))
+                        .toList();
+            }
+        }
         SplitReader split = new SplitReader(match);
         Action written = ActionReader.read(fields, match, split);
         Optional<StaticFilesReader> folder =
@@ -86,7 +99,9 @@ final class RouteReader {
         NameRegistry names = reading.names();
 
         registerReused(names, route.match());
-        route.policies().forEach(name -> names.use(NameRegistry.Kind.POLICY, name, ConfigLocation.NOWHERE));
+        route.policies().stream()
+                .filter(name -> !Policy.isImplied(name))
+                .forEach(name -> names.use(NameRegistry.Kind.POLICY, name, ConfigLocation.NOWHERE));
         for (Route branch : route.branches()) {
             if (branch.action() instanceof Action.Forward forward) {
                 forward.upstreams()
@@ -348,14 +363,19 @@ final class RouteReader {
                     : Optional.empty();
             Optional<Action> redirect = RedirectReader.read(fields, match);
             Optional<Action> respond = respondOf(fields);
-            long count = List.of("to", "redirect", "respond", "files").stream()
-                    .filter(fields::has)
-                    .count();
+            boolean hasTarget = PolicyKind.where(true).stream().anyMatch(kind -> fields.has(kind.word()));
+            List<String> actions = Stream.concat(
+                            Stream.of("to", "redirect", "respond", "files"),
+                            PolicyKind.where(true).stream().map(PolicyKind::word))
+                    .toList();
+            long count = actions.stream().filter(fields::has).count();
             if (count != 1) {
                 String message = count == 0 ? "has no action" : "has more than one action";
-                fields.mistakes().add(fields.place(), message, "exactly one of to, redirect, respond, files");
+                fields.mistakes().add(fields.place(), message, "exactly one of " + String.join(", ", actions));
             }
-            return forward.or(() -> redirect).or(() -> respond).orElse(new Action.Forward(List.of()));
+            return forward.or(() -> redirect)
+                    .or(() -> respond)
+                    .orElse(hasTarget ? new Action.Respond(404, "", TEXT) : new Action.Forward(List.of()));
         }
 
         /** {@code to}: one upstream, or several by weight. */

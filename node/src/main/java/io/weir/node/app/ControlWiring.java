@@ -209,6 +209,14 @@ final class ControlWiring {
                 .with(SessionService.class, sessions)
                 .with(Caches.class, cache.caches())
                 .with(StoredConsumers.class, consumers)
+                .with(
+                        ConsumerStore.class,
+                        new ConsumerStore(
+                                consumers,
+                                ConsumerStore.Log.of(log),
+                                () -> snapshots.current().document().consumers(),
+                                VerificationKey::problem,
+                                system.dispatchers().lookup(DispatcherSelector.blocking())))
                 .with(PolicyStates.class, policyStates)
                 .awaiting(tokens::caughtUp);
         for (NodeModule module : NodeModule.all()) {
@@ -342,12 +350,7 @@ final class ControlWiring {
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 dataPlane::resources,
                 new ClusterBackup(system, config, revocations, sealing),
-                new ConsumerStore(
-                        consumers,
-                        ConsumerStore.Log.of(ClusterLog.get(system)),
-                        () -> config.live().document().consumers(),
-                        VerificationKey::problem,
-                        system.dispatchers().lookup(DispatcherSelector.blocking())));
+                services.get(ConsumerStore.class));
         AdminServices ports = new AdminServices(
                 facts,
                 membership.view(),

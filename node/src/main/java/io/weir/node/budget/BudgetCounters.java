@@ -35,7 +35,7 @@ public final class BudgetCounters {
         }
     }
 
-    void registerMetrics(Metrics metrics) {
+    public void registerMetrics(Metrics metrics) {
         metrics.counter("weir.budget.cost.millionths", "Money that budgets have charged, in millionths", cost::sum);
         metrics.counter("weir.budget.unknown", "Requests whose reservation has counted in full", unknown::sum);
         metrics.counter("weir.budget.overruns", "Requests that have cost more than was reserved", overruns::sum);

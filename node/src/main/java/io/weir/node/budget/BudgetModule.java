@@ -1,5 +1,6 @@
 package io.weir.node.budget;
 
+import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.parse.PolicyKind;
@@ -13,10 +14,16 @@ import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
 import io.weir.node.support.Metrics;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Stage;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -68,6 +75,35 @@ public final class BudgetModule implements NodeModule {
                                 .orElse(policy),
                         route.key(),
                         gateway));
+        filters.optional(
+                Stage.BUDGET,
+                route -> route.policies().contains(Plan.POLICY) ? ofPlans(route, gateway) : Optional.empty());
+    }
+
+    /** The budgets of plans apply where a route has prices. */
+    private static Optional<Filter> ofPlans(CoreRoute route, CoreGateway gateway) {
+        List<BudgetPolicy> ofRoute = gateway.policies(route.policies(), BudgetPolicy.class);
+        Map<String, Filter> byPlan = new HashMap<>();
+        for (Plan plan : gateway.configuration().plans()) {
+            BudgetPolicy.of(plan).ifPresent(budget -> terms(budget, ofRoute)
+                    .ifPresent(
+                            terms -> byPlan.put(plan.name(), new BudgetFilter(budget, terms, route.key(), gateway))));
+        }
+        return byPlan.isEmpty() ? Optional.empty() : Optional.of(new PlanBudgetFilter(byPlan));
+    }
+
+    private record PlanBudgetFilter(Map<String, Filter> byPlan) implements Filter {
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            ConsumerPlan consumer = exchange.consumer();
+            Filter own = consumer == null ? null : byPlan.get(consumer.plan());
+            return own == null ? Outcome.CONTINUE : own.onRequest(exchange);
+        }
+
+        @Override
+        public Outcome explain(FilterContext exchange, Consumer<String> note) {
+            return Outcome.CONTINUE;
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.weir.node.budget;
 
+import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.models.ByName;
@@ -30,6 +31,21 @@ public record BudgetPolicy(
     @Override
     public List<RequestKey> requestKeys() {
         return keys;
+    }
+
+    /** The budget of a plan, without prices. All plans share its name, so that a change of plan keeps what was spent. */
+    public static Optional<BudgetPolicy> of(Plan plan) {
+        return plan.budget()
+                .map(budget -> new BudgetPolicy(
+                        Plan.POLICY,
+                        plan.limit().keys(),
+                        budget.amount(),
+                        Optional.of(budget.period()),
+                        Map.of(),
+                        new ByName<>(Map.of()),
+                        new ByName<>(Map.of()),
+                        Set.of(),
+                        0));
     }
 
     long amountOf(String plan) {

@@ -1,6 +1,7 @@
 package io.weir.node.budget;
 
 import io.weir.config.model.Consumer;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.admin.AdminException;
@@ -18,6 +19,7 @@ import io.weir.node.limits.LimitResource;
 import io.weir.protocol.admin.Money;
 import io.weir.protocol.admin.SpendReport;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,8 +57,8 @@ final class BudgetResource implements AdminExtension {
         call.allowQuery("policy", "key");
         String key = call.requiredQuery("key", KEY);
         List<BudgetPolicy> policies = call.query("policy")
-                .map(name -> List.of(named(name)))
-                .orElseGet(() -> all().filter(policy -> policy.keys().equals(BY_CONSUMER))
+                .map(name -> List.of(named(name, key)))
+                .orElseGet(() -> all(key).filter(policy -> policy.keys().equals(BY_CONSUMER))
                         .toList());
         List<CompletableFuture<SpendReport.Budget>> views = policies.stream()
                 .map(policy -> view(policy, key).toCompletableFuture())
@@ -68,9 +70,10 @@ final class BudgetResource implements AdminExtension {
 
     private CompletionStage<HttpResponse> topUp(AdminRequest call, ActorSystem<?> system) {
         call.allowQuery();
-        BudgetPolicy policy = named(call.segment("policy"));
+
         return JsonBody.read(call, system, "key", "amount", "id").thenCompose(body -> {
             String key = body.text("key", 1000, KEY);
+            BudgetPolicy policy = named(call.segment("policy"), key);
             String text = body.text("amount", 20, Money.EXPECTED + ", as a string");
             long amount = Money.parse(text)
                     .filter(more -> more > 0)
@@ -116,16 +119,26 @@ final class BudgetResource implements AdminExtension {
                 .toList();
     }
 
-    private Stream<BudgetPolicy> all() {
-        return ConfigProblems.requireLive(config).document().policies().stream()
-                .filter(BudgetPolicy.class::isInstance)
-                .map(BudgetPolicy.class::cast);
+    /** With that of the plan, if the key is a consumer. */
+    private Stream<BudgetPolicy> all(String key) {
+        GatewayConfig document = ConfigProblems.requireLive(config).document();
+        Optional<BudgetPolicy> ofPlan = consumers(key).stream()
+                .filter(consumer -> consumer.name().equals(key))
+                .findFirst()
+                .flatMap(Consumer::plan)
+                .flatMap(document::plan)
+                .flatMap(BudgetPolicy::of);
+        return Stream.concat(
+                ofPlan.stream(),
+                document.policies().stream()
+                        .filter(BudgetPolicy.class::isInstance)
+                        .map(BudgetPolicy.class::cast));
     }
 
-    private BudgetPolicy named(String name) {
-        return all().filter(policy -> policy.name().equals(name))
+    private BudgetPolicy named(String name, String key) {
+        return all(key).filter(policy -> policy.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> AdminException.unknown(
-                        "policy", "budget", name, all().map(Policy::name), "the name of a budget policy"));
+                        "policy", "budget", name, all(key).map(Policy::name), "the name of a budget policy"));
     }
 }

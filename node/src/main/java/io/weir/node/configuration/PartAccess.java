@@ -4,6 +4,7 @@ import io.weir.config.change.SecretRecipients;
 import io.weir.config.change.SecretRecipients.Recipient;
 import io.weir.config.change.TextDiff;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.PartText;
 import io.weir.config.parse.Parts;
@@ -73,6 +74,17 @@ public final class PartAccess {
                 && before.defaults().equals(after.defaults()))) {
             throw denied(caller, "change listeners, certificates or defaults");
         }
+        if (!(before.plans().equals(after.plans())
+                && before.webhooks().equals(after.webhooks())
+                && implied(before).equals(implied(after)))) {
+            throw denied(caller, "change plans, webhooks, portals or token endpoints");
+        }
+    }
+
+    private static List<Policy> implied(GatewayConfig config) {
+        return config.policies().stream()
+                .filter(policy -> Policy.isImplied(policy.name()))
+                .toList();
     }
 
     /** A secret in a header must not reach another server, whether by a route, a policy of another part or an upstream. */

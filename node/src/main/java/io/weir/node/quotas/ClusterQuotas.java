@@ -249,9 +249,10 @@ public final class ClusterQuotas {
         static Period at(Policy.RateLimit policy, Instant now) {
             Policy.Quota quota = policy.allowance().quota().orElseThrow();
             Instant end = quota.periodEnd(now);
-            byte[] prefix = QuotaRows.prefix(policy.name(), quota, end);
+            byte[] scope = QuotaRows.prefix(policy.name(), quota, end);
+            byte[] prefix = QuotaRows.prefix(policy.counter(), quota, end);
             QuotaAccount account = new QuotaAccount(
-                    QuotaRows.id(prefix, prefix, 0, 0),
+                    QuotaRows.id(scope, scope, 0, 0),
                     quota.requests(),
                     policy.cost().tokens(),
                     policy.whenOwnerLost() == Policy.WhenOwnerLost.ADMIT,

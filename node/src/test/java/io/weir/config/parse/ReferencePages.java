@@ -18,6 +18,10 @@ final class ReferencePages {
     private static final Map<String, String> SECTIONS = Map.of(
             "alerts",
             "alerts.md",
+            "plans",
+            "plans.md",
+            "webhooks",
+            "events.md",
             "apis",
             "api-versions.md",
             "certificates",

@@ -75,6 +75,8 @@ class MemoryEstimateTest {
                 consumers,
                 document.certificates(),
                 List.of(),
+                List.of(),
+                List.of(),
                 document.defaults());
     }
 }

@@ -41,8 +41,8 @@ class PolicyBackupTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
             ClusterLog log = ClusterLog.get(cluster.system(0));
             TableBackup backup = new TableBackup(log, Runnable::run);
-            ClusterState state =
-                    new ClusterPolicyStates(log, FakePorts.NO_LIMITS, InstantSource.system()).of(new Named("p"));
+            ClusterState state = new ClusterPolicyStates(cluster.system(0), FakePorts.NO_LIMITS, InstantSource.system())
+                    .of(new Named("p"));
             long room = (SAVED + 2L) * (VALUE_BYTES + ClusterRecords.OVERHEAD_BYTES);
             ClusterRecords records =
                     state.records(new ClusterRecords.Terms(Duration.ofHours(1), VALUE_BYTES, room, room));

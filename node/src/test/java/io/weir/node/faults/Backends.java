@@ -7,6 +7,7 @@ import io.weir.node.testkit.Namespaces;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -41,6 +42,7 @@ final class Backends implements AutoCloseable {
               - { name: quota, rate-limit: { key: "header:X-Key", quota: { requests: %d, per: year, zone: %s } } }
               - { name: credit, rate-limit: { key: "header:X-Key", quota: { requests: 10000, per: year, zone: %5$s } } }
               - { name: once, idempotency: { header: X-Key, scope: route, client-share: 100%%, wait: 200ms } }
+              - { name: budget, budget: { key: "header:X-Key", balance: 0.004, prices: { m: { input: 0, output: 1 } } } }
               - { name: calm, rate-limit: { key: "header:X-Key", rate: 1000/s } }
             consumers:
               - { name: first, groups: [none] }
@@ -52,6 +54,7 @@ final class Backends implements AutoCloseable {
               - { name: credit, match: { path: /credit/** }, policies: [credit], to: plain }
               - { name: slots, match: { path: /slots/** }, to: slots }
               - { name: once, match: { path: /once/** }, policies: [once], to: plain }
+              - { name: budget, match: { path: /budget/** }, policies: [budget], to: plain }
               - { name: session, match: { path: /session/** }, to: session }
               - { name: cookie, match: { path: /cookie/** }, to: cookie }
             """;
@@ -77,11 +80,16 @@ final class Backends implements AutoCloseable {
             long id = Long.parseLong(exchange.getRequestHeaders().getFirst(ID));
             history.add(new Forwarded(arrived, history.now(), id));
             boolean once = exchange.getRequestURI().getPath().startsWith("/once/");
-            if (once) {
+            boolean model = exchange.getRequestURI().getPath().startsWith("/budget/");
+            if (once || model) {
                 Await.sleep(ONCE_MILLIS);
             }
             exchange.getResponseHeaders().add(NAME, once ? OnceChecks.response(id) : name);
-            exchange.sendResponseHeaders(200, -1);
+            String usage = model ? "{\"usage\":{\"completion_tokens\":" + BudgetChecks.cost(id) + "}}" : "";
+            exchange.sendResponseHeaders(200, model ? usage.length() : -1);
+            if (model) {
+                exchange.getResponseBody().write(usage.getBytes(StandardCharsets.US_ASCII));
+            }
         }
     }
 

@@ -28,6 +28,7 @@ final class Checker {
         found.addAll(new LimitChecks(history, timeline).all());
         found.addAll(new TrafficChecks(history, timeline).all());
         found.addAll(OnceChecks.all(history));
+        found.addAll(BudgetChecks.all(history));
         found.addAll(agreement(history, timeline));
         found.addAll(status(history, timeline, found));
         found.sort(Comparator.comparingLong(Violation::from));

@@ -55,9 +55,17 @@ final class Clients {
         String headers = "X-Key: " + secret(key) + "\r\n" + Backends.ID + ": " + id + "\r\n"
                 + (cookie == null ? "" : "Cookie: " + cookie + "\r\n");
         // Requests with one idempotency key must have one path.
-        String path = "/" + route + "/" + (route == Route.ONCE ? key : host);
+        String path =
+                "/" + route + "/" + (route == Route.ONCE ? key : route == Route.BUDGET ? "chat/completions" : host);
+        String body =
+                route == Route.BUDGET ? "{\"model\":\"m\",\"max_tokens\":" + BudgetChecks.maxTokens(id) + "}" : "";
         long at = history.now();
-        Answer response = send(machines.listener(host), route == Route.ONCE ? "POST" : "GET", path, headers, "");
+        Answer response = send(
+                machines.listener(host),
+                route == Route.ONCE || route == Route.BUDGET ? "POST" : "GET",
+                path,
+                headers,
+                body);
         if (route == Route.COOKIE) {
             response.header("set-cookie").ifPresent(value -> cookies.put(key, value.split(";")[0]));
         }

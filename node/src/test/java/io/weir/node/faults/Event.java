@@ -93,6 +93,8 @@ sealed interface Event {
         SLOTS,
         /** A POST with an idempotency key. */
         ONCE,
+        /** A request for a model, with a budget. */
+        BUDGET,
         /** Far below its rate limit. Each host has its own route, so that usage can be told apart. */
         CALM,
         /** Sticky by {@code sticky.key}. */

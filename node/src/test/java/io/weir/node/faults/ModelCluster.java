@@ -39,6 +39,7 @@ final class ModelCluster {
         FORGETS_QUOTAS_IN_A_CRASH(Promise.QUOTAS),
         FREES_SLOTS_IN_A_CRASH(Promise.SLOTS),
         FORGETS_IDEMPOTENCY_KEYS_IN_A_CRASH(Promise.ONCE),
+        FORGETS_BUDGETS_IN_A_CRASH(Promise.BUDGETS),
         FAILS_WHILE_ANY_NODE_IS_DOWN(Promise.SERVED),
         FORGETS_SESSIONS_IN_A_CRASH(Promise.SESSIONS),
         FORGETS_USAGE_IN_A_CRASH(Promise.USAGE),
@@ -68,6 +69,7 @@ final class ModelCluster {
     private final Map<String, Long> firstRequests = new HashMap<>();
     private final Map<Host, Long> usage = new EnumMap<>(Host.class);
     private final Deque<Long> slotEnds = new ArrayDeque<>();
+    private long spent;
     private double tokens = LimitChecks.BURST;
     private long revision;
 
@@ -110,6 +112,7 @@ final class ModelCluster {
                 case FORGETS_QUOTAS_IN_A_CRASH -> quotas.clear();
                 case FREES_SLOTS_IN_A_CRASH -> slotEnds.clear();
                 case FORGETS_IDEMPOTENCY_KEYS_IN_A_CRASH -> firstRequests.clear();
+                case FORGETS_BUDGETS_IN_A_CRASH -> spent = 0;
                 case FORGETS_SESSIONS_IN_A_CRASH -> sessions.clear();
                 case FORGETS_USAGE_IN_A_CRASH -> usage.clear();
                 default -> {}
@@ -156,6 +159,7 @@ final class ModelCluster {
             usage.merge(host, 1L, Long::sum);
         }
         once(host, "once-" + now / 20_000);
+        spend(host);
         String session = "session-" + random.nextInt(10);
         request(host, Route.SESSION, session, 200, sessions.computeIfAbsent(session, key -> "" + random.nextInt(3)));
         keys.stream().skip(random.nextInt(keys.size() + 1)).findFirst().ifPresent(key -> read(host, key));
@@ -190,6 +194,16 @@ final class ModelCluster {
         long first = firstRequests.computeIfAbsent(key, absent -> id);
         history.add(new Request(now, now + 1, id, host, Route.ONCE, key, 200, OnceChecks.response(first)));
         if (first == id) {
+            history.add(new Forwarded(now, now + 1, id));
+        }
+    }
+
+    private void spend(Host host) {
+        long id = ++ids;
+        boolean fits = spent + BudgetChecks.maxTokens(id) <= BudgetChecks.BUDGET;
+        history.add(new Request(now, now + 1, id, host, Route.BUDGET, "budget", fits ? 200 : 429, ""));
+        if (fits) {
+            spent += BudgetChecks.cost(id);
             history.add(new Forwarded(now, now + 1, id));
         }
     }

@@ -11,6 +11,7 @@ enum Promise {
     QUOTAS("quotas hold", "limits.md"),
     SLOTS("concurrency limits hold", "concurrency.md"),
     ONCE("at most one request with an idempotency key reaches the backend", "policies/idempotency.md"),
+    BUDGETS("budgets hold", "policies/budget.md"),
     SERVED("clients far below a limit are served on the majority's side", "limits.md"),
     SESSIONS("sessions stay with their endpoint", "balancing.md"),
     USAGE("usage adds up", "usage.md"),

@@ -158,7 +158,7 @@ final class Run implements AutoCloseable {
         onAll(readKeys);
         onAll(clients::status);
         onAll(readKeys);
-        for (Route route : List.of(Route.SESSION, Route.COOKIE, Route.QUOTA, Route.ONCE)) {
+        for (Route route : List.of(Route.SESSION, Route.COOKIE, Route.QUOTA, Route.ONCE, Route.BUDGET)) {
             List<String> used = history.requests(route).stream()
                     .filter(request -> request.status() == 200)
                     .map(Request::key)

@@ -73,6 +73,7 @@ final class Workload {
             request(Route.SLOTS, "all");
         }
         request(Route.ONCE, "once-" + recent(tick / TICKS_OF_AN_IDEMPOTENCY_KEY + 1, 1));
+        request(Route.BUDGET, "budget-" + recent(tick / TICKS_OF_A_QUOTA + 1, 1));
         request(Route.CALM, "calm-" + (random.nextBoolean() ? 0 : random.nextInt(CALM_KEYS)));
         request(Route.CREDIT, "credit-" + random.nextInt(CREDIT_KEYS));
         request(Route.QUOTA, "quota-" + recent(tick / TICKS_OF_A_QUOTA + 1, 1));

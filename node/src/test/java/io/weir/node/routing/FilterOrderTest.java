@@ -111,6 +111,8 @@ class FilterOrderTest {
                 read.consumers(),
                 read.certificates(),
                 List.of(),
+                List.of(),
+                List.of(),
                 read.defaults());
 
         assertThat(filters(document, "GET /"))

@@ -8,9 +8,9 @@ import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.budget.BudgetCounters;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
-import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
@@ -26,6 +26,7 @@ import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.Spending;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
@@ -78,9 +79,9 @@ class MetricsDocumentTest {
             Voters.get(system).registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
-            new ClusterPolicyStates(ClusterLog.get(system), FakePorts.NO_LIMITS, InstantSource.system())
-                    .registerMetrics(metrics);
+            new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system()).registerMetrics(metrics);
             new ClusterConcurrency(system).registerMetrics(metrics);
+            new BudgetCounters(Spending.NONE).registerMetrics(metrics);
             ClusterSessions.start(system, ClusterCalls.start(system), snapshots, folder)
                     .registerMetrics(metrics);
             ClusterRevocations.start(system).registerMetrics(metrics);

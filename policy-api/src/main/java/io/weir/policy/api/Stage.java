@@ -38,6 +38,8 @@ public enum Stage {
     TRANSCODE,
     /** Stands in for the upstream, so it comes after all that may respond without one. */
     FAULT,
+    /** The targets of routes that the gateway serves itself, such as a portal. */
+    TARGET,
     /** After all that may reject a request, so that its key stays free. */
     IDEMPOTENCY,
     /** This and the later stages run again for each provider that is tried. */

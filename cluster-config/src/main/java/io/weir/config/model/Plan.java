@@ -1,0 +1,53 @@
+package io.weir.config.model;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the consumers with this {@code plan} may use. The reader turns all plans into policies of their routes, whose names begin with
+ * {@code @}.
+ *
+ * @param approval whether an operator must approve a sign-up
+ */
+public record Plan(
+        String name,
+        String description,
+        List<String> routes,
+        List<String> apis,
+        Policy.Allowance allowance,
+        Optional<Budget> budget,
+        boolean approval) {
+    /** The name of the {@link Policy.RateLimit} with the limits of all plans, and of their budget. Every route of a plan has it. */
+    public static final String POLICY = "@plan";
+
+    public Plan {
+        routes = List.copyOf(routes);
+        apis = List.copyOf(apis);
+    }
+
+    /**
+     * @param amount in millionths
+     * @param period its number of requests is not used
+     */
+    public record Budget(long amount, Policy.Quota period) {}
+
+    /** The limit that counts its rate and quota, by consumer. */
+    public Policy.RateLimit limit() {
+        return limitOf(List.of(this)).ofPlan(name);
+    }
+
+    public static Policy.RateLimit limitOf(List<Plan> plans) {
+        Map<String, Policy.Allowance> allowances = new LinkedHashMap<>();
+        plans.forEach(plan -> allowances.put(plan.name, plan.allowance));
+        return new Policy.RateLimit(
+                POLICY,
+                List.of(new RequestKey(RequestKey.Kind.CONSUMER, "")),
+                Policy.Allowance.of(0, 0),
+                Policy.WhenOwnerLost.SHARE,
+                allowances,
+                Policy.Cost.ONE,
+                false);
+    }
+}

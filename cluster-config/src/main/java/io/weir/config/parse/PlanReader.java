@@ -1,0 +1,164 @@
+package io.weir.config.parse;
+
+import io.weir.config.model.AccessRule;
+import io.weir.config.model.Api;
+import io.weir.config.model.Plan;
+import io.weir.config.model.Policy;
+import io.weir.config.parse.ReadContext.NameRegistry;
+import io.weir.protocol.admin.Money;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Reads {@code plans}, after the lists that they refer to, and adds their policies to routes and APIs. */
+final class PlanReader {
+    private static final int MAX_PLANS = 100;
+    private static final String ACCESS = "@plans:";
+
+    private PlanReader() {}
+
+    static List<Plan> readAll(List<MappingReader> roots, ConfigLists lists) {
+        List<Plan> plans = new ArrayList<>();
+        for (MappingReader root : roots) {
+            plans.addAll(
+                    root.items("plans", "mappings", (item, path) -> read(root.item(item, path, "a mapping"), lists)));
+            if (plans.size() > MAX_PLANS && root.has("plans")) {
+                root.mistake("plans", "has " + plans.size() + " plans", "at most " + MAX_PLANS);
+            }
+        }
+        return plans;
+    }
+
+    private static Plan read(MappingReader fields, ConfigLists lists) {
+        Plan plan = new Plan(
+                fields.reading().names().declare(NameRegistry.Kind.PLAN, fields),
+                fields.value(
+                                "description",
+                                text -> Optional.of(text.strip()).filter(any -> text.length() <= 1000),
+                                "text of at most 1000 characters")
+                        .orElse(""),
+                fields.oneOrMore("routes", "names of routes", ValueParsers::name),
+                fields.oneOrMore("apis", "names of APIs", ValueParsers::name),
+                RateLimitReader.ofPlan(fields),
+                fields.child("budget", "a mapping such as { amount: 50, per: month }")
+                        .map(PlanReader::budget),
+                fields.flag("approval", false));
+        fields.end();
+        if (plan.routes().isEmpty() && plan.apis().isEmpty()) {
+            fields.missing("routes", "the routes or apis that the plan opens");
+        }
+        Map<String, List<List<String>>> routes = new HashMap<>();
+        lists.routes.items.forEach(route -> routes.put(route.name(), List.of(route.policies())));
+        Map<String, List<List<String>>> apis = new HashMap<>();
+        lists.apis.items.forEach(api -> apis.put(
+                api.name(),
+                api.versions().stream()
+                        .map(version -> Stream.concat(api.policies().stream(), version.policies().stream())
+                                .toList())
+                        .toList()));
+        boolean priced =
+                check(fields, "routes", plan.routes(), routes, lists) | check(fields, "apis", plan.apis(), apis, lists);
+        if (plan.budget().isPresent() && !priced) {
+            fields.mistake("budget", "has no prices", "a policy budget with prices on a route of the plan");
+        }
+        return plan;
+    }
+
+    private static Plan.Budget budget(MappingReader fields) {
+        Plan.Budget budget = new Plan.Budget(
+                fields.required("amount", Money::parse, Money.EXPECTED, 0L), RateLimitReader.period(fields, 0));
+        fields.end();
+        return budget;
+    }
+
+    /**
+     * Returns whether one of them has a budget.
+     *
+     * @param known the policies of each route, or of each version of each API
+     */
+    private static boolean check(
+            MappingReader fields,
+            String field,
+            List<String> names,
+            Map<String, List<List<String>>> known,
+            ConfigLists lists) {
+        Map<String, String> kinds = new HashMap<>();
+        lists.policies.items.forEach(
+                policy -> kinds.put(policy.name(), PolicyKind.of(policy).word()));
+        Function<String, Predicate<List<String>>> has =
+                kind -> policies -> policies.stream().map(kinds::get).anyMatch(kind::equals);
+        boolean priced = false;
+        for (String name : names) {
+            List<List<String>> policies = known.get(name);
+            if (policies == null) {
+                fields.mistake(
+                        field,
+                        "there is no \"" + name + "\" in " + field + Suggestion.didYouMean(name, known.keySet()),
+                        "a declared name");
+            } else if (!policies.stream().allMatch(has.apply("authenticate"))) {
+                fields.mistake(
+                        field, "no policy of \"" + name + "\" identifies a consumer", "an authenticate policy there");
+            } else {
+                priced |= policies.stream().anyMatch(has.apply("budget"));
+            }
+        }
+        return priced;
+    }
+
+    /** Whether plans have added this policy. */
+    static boolean isOwn(String policy) {
+        return policy.equals(Plan.POLICY) || policy.startsWith(ACCESS);
+    }
+
+    /** Routes that are reused from an earlier configuration still have the policies of its plans. */
+    static void apply(List<Plan> plans, ConfigLists lists) {
+        Map<String, List<String>> ofRoutes = new HashMap<>();
+        Map<String, List<String>> ofApis = new HashMap<>();
+        for (Plan plan : plans) {
+            Set.copyOf(plan.routes()).forEach(route -> ofRoutes.computeIfAbsent(route, any -> new ArrayList<>())
+                    .add(plan.name()));
+            Set.copyOf(plan.apis()).forEach(api -> ofApis.computeIfAbsent(api, any -> new ArrayList<>())
+                    .add(plan.name()));
+        }
+        Map<String, Policy> added = new TreeMap<>();
+        lists.routes.items.replaceAll(route -> ofRoutes.containsKey(route.name())
+                        || route.policies().contains(Plan.POLICY)
+                ? route.withPolicies(policies(route.policies(), ofRoutes.getOrDefault(route.name(), List.of()), added))
+                : route);
+        lists.apis.items.replaceAll(api -> new Api(
+                api.name(),
+                api.hosts(),
+                api.path(),
+                policies(api.policies(), ofApis.getOrDefault(api.name(), List.of()), added),
+                api.versioning(),
+                api.versions()));
+        if (!plans.isEmpty()) {
+            lists.policies.items.add(Plan.limitOf(plans));
+            lists.policies.items.addAll(added.values());
+        }
+    }
+
+    private static List<String> policies(List<String> before, List<String> plans, Map<String, Policy> added) {
+        List<String> policies = new ArrayList<>(before);
+        policies.removeIf(PlanReader::isOwn);
+        if (!plans.isEmpty()) {
+            String access = ACCESS + String.join("+", plans);
+            added.put(
+                    access,
+                    new Policy.Authorize(
+                            access,
+                            new AccessRule.AnyOf(plans.stream()
+                                    .<AccessRule>map(AccessRule.Plan::new)
+                                    .toList())));
+            policies.addAll(List.of(access, Plan.POLICY));
+        }
+        return policies;
+    }
+}

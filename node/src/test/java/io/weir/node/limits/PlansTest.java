@@ -1,0 +1,101 @@
+package io.weir.node.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.config.parse.ConfigReader;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WireClient;
+import io.weir.protocol.hash.Sha256;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The section {@code plans}, on a gateway whose quotas are in a real log. */
+class PlansTest {
+    private static final String DOCUMENT =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:0" }]
+            upstreams: [{ name: u, endpoints: ["%s"] }]
+            policies:
+              - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
+              - { name: prices, budget: { key: route, balance: 100, prices: { m: { input: 0, output: 900000 } } } }
+            routes:
+              - { name: orders, match: { path: /orders }, policies: [keys], to: u }
+              - { name: model, match: { path: /chat/completions }, policies: [keys, prices], to: u }
+              - { name: open, match: { path: /open }, to: u }
+            plans:
+              - { name: free, routes: [orders], quota: { requests: 3, per: year } }
+              - { name: gold, routes: [orders, model], quota: { requests: 6, per: year }, budget: { amount: 1, per: year } }
+            consumers:
+              - { name: acme, plan: free, api-keys: [{ sha256: %s }] }
+            """;
+
+    private static List<Integer> statuses(WireClient client, String path, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> client.get(path, "X-Key: k\r\n").status())
+                .toList();
+    }
+
+    @Test
+    void aChangeOfPlanHoldsAtOnceAndKeepsTheCount(@TempDir Path folder) {
+        AtomicReference<ClusterLimits> limits = new AtomicReference<>();
+        try (InProcessCluster cluster =
+                        InProcessCluster.of(1, folder, system -> limits.set(ClusterLimits.start(system)));
+                TestBackend backend = TestBackend.saying("ok")) {
+            ClusterLog.get(cluster.system(0))
+                    .whenCaughtUp()
+                    .toCompletableFuture()
+                    .join();
+            String free = DOCUMENT.formatted(backend.address(), Sha256.hex("k"));
+            try (TestGateway gateway = TestGateway.start(
+                            ports -> ports.with(Limiters.class, Objects.requireNonNull(limits.get())), free);
+                    WireClient client = gateway.client()) {
+                assertThat(statuses(client, "/chat/completions", 1)).containsExactly(403);
+                assertThat(statuses(client, "/orders", 4)).containsExactly(200, 200, 200, 429);
+
+                gateway.change(free.replace("plan: free", "plan: gold"));
+
+                String body = "{\"model\":\"m\",\"max_tokens\":2}";
+                client.send("POST /chat/completions HTTP/1.1\r\nHost: x\r\nX-Key: k\r\nContent-Length: " + body.length()
+                        + "\r\n\r\n" + body);
+                assertThat(client.answer().body()).contains("can cost 1.80, and 1.00 are left of the budget @plan");
+                assertThat(statuses(client, "/orders", 3)).containsExactly(200, 200, 429);
+
+                gateway.change(free.replace("plan: free, ", ""));
+                assertThat(statuses(client, "/orders", 1)).containsExactly(403);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            routes: [orders],      | routes: [order],  | there is no "order" in routes
+            routes: [orders],      | routes: [open],   | no policy of "open" identifies a consumer
+            routes: [orders],      |                   | the routes or apis that the plan opens
+            [orders, model]        | [orders]          | a policy budget with prices on a route of the plan
+            name: gold             | name: free        | there is another plan "free"
+            policies: [keys], to   | policies: ["@plan"], to | is "@plan" (expected
+            """)
+    void mistakesAreNamed(String from, @Nullable String to, String message) {
+        String document = DOCUMENT.formatted("a:1", Sha256.hex("k")).replace(from, Objects.requireNonNullElse(to, ""));
+
+        assertThatThrownBy(() -> ConfigReader.read(document, "test.yaml").orThrow())
+                .hasMessageContaining(message);
+    }
+}
