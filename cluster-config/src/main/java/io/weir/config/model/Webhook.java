@@ -7,11 +7,13 @@ import java.util.Optional;
 /**
  * A receiver of events about consumers.
  *
+ * @param url empty if the events are only listed by the admin API
  * @param secrets each signs every delivery, so that they can be rotated
  * @param events types such as {@code key.created}, or {@code key.*}
  * @param trust the only trusted CAs; empty for the system's
  */
-public record Webhook(String name, URI url, List<SecretRef> secrets, List<String> events, Optional<SecretRef> trust) {
+public record Webhook(
+        String name, Optional<URI> url, List<SecretRef> secrets, List<String> events, Optional<SecretRef> trust) {
     public static final List<String> TYPES = List.of(
             "consumer.created",
             "consumer.updated",
@@ -35,6 +37,7 @@ public record Webhook(String name, URI url, List<SecretRef> secrets, List<String
     }
 
     public static boolean matches(String pattern, String type) {
-        return pattern.equals(type) || pattern.equals(type.substring(0, type.indexOf('.')) + ".*");
+        return pattern.equals(type)
+                || pattern.endsWith(".*") && type.regionMatches(0, pattern, 0, pattern.length() - 1);
     }
 }

@@ -63,9 +63,9 @@ final class PlanReader {
                         .map(version -> Stream.concat(api.policies().stream(), version.policies().stream())
                                 .toList())
                         .toList()));
-        boolean priced =
-                check(fields, "routes", plan.routes(), routes, lists) | check(fields, "apis", plan.apis(), apis, lists);
-        if (plan.budget().isPresent() && !priced) {
+        boolean routeIsPriced = check(fields, "routes", plan.routes(), routes, lists);
+        boolean apiIsPriced = check(fields, "apis", plan.apis(), apis, lists);
+        if (plan.budget().isPresent() && !routeIsPriced && !apiIsPriced) {
             fields.mistake("budget", "has no prices", "a policy budget with prices on a route of the plan");
         }
         return plan;

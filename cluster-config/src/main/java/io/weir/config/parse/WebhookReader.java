@@ -2,7 +2,6 @@ package io.weir.config.parse;
 
 import io.weir.config.model.Webhook;
 import io.weir.config.parse.ReadContext.NameRegistry;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +27,7 @@ final class WebhookReader {
     private static Webhook read(MappingReader fields) {
         Webhook webhook = new Webhook(
                 fields.reading().names().declare(NameRegistry.Kind.WEBHOOK, fields),
-                fields.required("url", ServerUrls::any, ServerUrls.ANY, URI.create("http://localhost")),
+                fields.value("url", ServerUrls::any, ServerUrls.ANY),
                 fields.oneOrMore("secret", ValueParsers.SECRET, ValueParsers::secretRef),
                 fields.oneOrMore(
                         "events",
@@ -36,7 +35,11 @@ final class WebhookReader {
                         text -> Optional.of(text)
                                 .filter(any -> Webhook.TYPES.stream().anyMatch(type -> Webhook.matches(text, type)))),
                 fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
-        if (!fields.has("secret")
+        if (!fields.has("url")) {
+            if (fields.has("secret") || fields.has("trust")) {
+                fields.missing("url", ServerUrls.ANY);
+            }
+        } else if (!fields.has("secret")
                 || fields.isEmptyList("secret")
                 || webhook.secrets().size() > MAX_SECRETS) {
             fields.missing("secret", ValueParsers.SECRET + ", or a list of two");

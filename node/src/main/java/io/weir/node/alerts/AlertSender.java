@@ -14,6 +14,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.Failures;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.AlertsReport;
 import jakarta.mail.Address;
@@ -25,16 +26,11 @@ import jakarta.mail.Session;
 import jakarta.mail.Transport;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,10 +45,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
 import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
 import org.jspecify.annotations.Nullable;
@@ -306,15 +300,7 @@ public final class AlertSender {
 
     /** The messages of libraries and servers may quote the URL or the password, so none is passed on. */
     private static String reason(Throwable failure) {
-        String reason = "";
-        Throwable root = failure;
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            reason = known(cause).orElse(reason);
-            root = cause;
-        }
-        return reason.isEmpty()
-                ? "the exchange with the server failed (" + root.getClass().getSimpleName() + ")"
-                : reason;
+        return Failures.ofCall(failure, AlertSender::known);
     }
 
     private static Optional<String> known(Throwable cause) {
@@ -329,18 +315,8 @@ public final class AlertSender {
         } else if (cause instanceof MessagingException
                 && String.valueOf(cause.getMessage()).startsWith("STARTTLS is required")) {
             return Optional.of("the mail server does not offer STARTTLS");
-        } else if (cause instanceof CertificateException) {
-            return Optional.of("the server's certificate is not trusted, or is for another name");
-        } else if (cause instanceof SSLException) {
-            return Optional.of("the TLS handshake failed");
-        } else if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
-            return Optional.of("the server's name cannot be resolved");
-        } else if (cause instanceof TimeoutException
-                || cause instanceof SocketTimeoutException
-                || cause instanceof HttpTimeoutException) {
-            return Optional.of("the server did not respond in time");
         }
-        return cause instanceof ConnectException ? Optional.of("the connection failed") : Optional.empty();
+        return Optional.empty();
     }
 
     private URI url(Alert.Webhook webhook) {

@@ -27,6 +27,8 @@ import io.weir.node.discovery.RegistrationResource;
 import io.weir.node.discovery.RegistrationService;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.errors.ErrorResource;
+import io.weir.node.events.EventReports;
+import io.weir.node.events.EventResource;
 import io.weir.node.explain.ExplainResource;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.UpstreamResource;
@@ -127,7 +129,9 @@ public record AdminResources(
                                 services.get(HoldService.class),
                                 formerRoutes,
                                 clock)
-                        .withCredentials(services.get(Snapshots.class)),
+                        .withCredentials(services.get(Snapshots.class))
+                        .withWebhooks(services.get(EventReports.class)),
+                new EventResource(services.get(EventReports.class)),
                 diagnostics,
                 new UsageResource(usage, names, clock),
                 new SpendResource(services.get(SpendReports.class), clock),

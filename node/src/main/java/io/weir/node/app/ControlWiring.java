@@ -40,6 +40,8 @@ import io.weir.node.dataplane.DataPlane;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.discovery.ClusterRegistrations;
 import io.weir.node.discovery.HostResolver;
+import io.weir.node.events.ClusterEvents;
+import io.weir.node.events.EventReports;
 import io.weir.node.health.ClusterHealth;
 import io.weir.node.kubernetes.KubernetesWiring;
 import io.weir.node.limits.ClusterLimits;
@@ -60,6 +62,7 @@ import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Spending;
+import io.weir.node.state.Thresholds;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.status.DiagnosticsResource;
 import io.weir.node.status.NodeFigures;
@@ -118,6 +121,7 @@ final class ControlWiring {
     final ClusterRegistrations registrations;
     final StoredConsumers consumers;
     final ClusterUsage usage;
+    private final ClusterEvents events;
     final NodeServices services;
 
     /** Null unless it is enabled, so that none of its classes is loaded. */
@@ -183,6 +187,13 @@ final class ControlWiring {
         ClusterPolicyStates policyStates = new ClusterPolicyStates(system, limits, InstantSource.system());
         policyStates.registerMetrics(telemetry);
 
+        events = new ClusterEvents(
+                system,
+                snapshots,
+                consumers,
+                new OutboundCalls(),
+                new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
+                InstantSource.system());
         ClusterSpending spending = new ClusterSpending(system, InstantSource.system());
         SharedTokens backendTokens = new SharedTokens(
                 onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
@@ -212,11 +223,14 @@ final class ControlWiring {
                 .with(
                         ConsumerStore.class,
                         new ConsumerStore(
-                                consumers,
-                                ConsumerStore.Log.of(log),
-                                () -> snapshots.current().document().consumers(),
-                                VerificationKey::problem,
-                                system.dispatchers().lookup(DispatcherSelector.blocking())))
+                                        consumers,
+                                        ConsumerStore.Log.of(log),
+                                        () -> snapshots.current().document().consumers(),
+                                        VerificationKey::problem,
+                                        system.dispatchers().lookup(DispatcherSelector.blocking()))
+                                .observedBy(events.ofConsumers()))
+                .with(Thresholds.class, events.thresholds())
+                .with(EventReports.class, events)
                 .with(PolicyStates.class, policyStates)
                 .awaiting(tokens::caughtUp);
         for (NodeModule module : NodeModule.all()) {
@@ -274,6 +288,16 @@ final class ControlWiring {
         };
     }
 
+    private Stager checkingWebhooks(Stager stager) {
+        return (revision, hash, document, decided) ->
+                decided || document.webhooks().isEmpty()
+                        ? stager.stage(revision, hash, document, decided)
+                        : CompletableFuture.runAsync(
+                                        () -> events.check(document.webhooks()),
+                                        system.dispatchers().lookup(DispatcherSelector.blocking()))
+                                .thenCompose(checked -> stager.stage(revision, hash, document, false));
+    }
+
     /**
      * Loads the configuration, starts health checks and opens the admin API. Call once the node is a member. Blocks on
      * disk reads.
@@ -290,8 +314,13 @@ final class ControlWiring {
             throws IOException {
 
         ConfigControl config = ConfigControl.start(
-                system, calls, settings.dataDir(), alerts.checkingReceivers(checkingPlugins(stager)), document);
+                system,
+                calls,
+                settings.dataDir(),
+                alerts.checkingReceivers(checkingWebhooks(checkingPlugins(stager))),
+                document);
         config.watch(usage);
+        events.start(config::isCurrent);
         CoreRole.onTake(
                 system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
         config.watchStartFile(settings);

@@ -3,6 +3,7 @@ package io.weir.node.backup;
 import io.weir.node.admin.AdminTokens;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.events.Outbox;
 import io.weir.node.log.Change;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterVault;
@@ -33,6 +34,7 @@ final class RestorePlan {
             "provider-pauses",
             "purges",
             "registrations",
+            Outbox.SIGNAL,
             QuotaRows.GRANTS);
 
     /** Only missing entries are added: renewed certificates, issued cookies, current alerts and what has happened since stay. */

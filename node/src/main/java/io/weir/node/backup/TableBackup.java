@@ -3,6 +3,7 @@ package io.weir.node.backup;
 import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.events.Outbox;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
@@ -34,6 +35,7 @@ final class TableBackup {
     /** The table of consumers is always among them, so that a restore deletes those that came later.  */
     CompletionStage<List<String>> names() {
         return log.tableNames().thenApply(names -> Stream.concat(Stream.of(StoredConsumers.TABLE), names.stream())
+                .filter(name -> !name.startsWith(Outbox.PREFIX))
                 .distinct()
                 .toList());
     }

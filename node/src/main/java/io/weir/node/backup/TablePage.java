@@ -1,6 +1,7 @@
 package io.weir.node.backup;
 
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.events.ConsumerWatch;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
@@ -52,6 +53,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
             return (table.equals(StoredConsumers.TABLE)
                             || QuotaRows.isTable(table)
                             || DailyUsage.isTable(table)
+                            || table.equals(ConsumerWatch.EXPIRIES)
                             || PolicyTables.isTable(table))
                     && Rows.isName(table)
                     && Row.unpack(packed).stream()

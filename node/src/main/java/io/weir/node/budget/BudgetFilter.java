@@ -9,6 +9,7 @@ import io.weir.node.state.CoreModule;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.McpCall;
 import io.weir.node.state.Spending;
+import io.weir.node.state.Thresholds;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
@@ -44,6 +45,7 @@ final class BudgetFilter implements Filter {
     private final ClusterState state;
     private final ModelBodies bodies;
     private final BudgetCounters counters;
+    private final @Nullable Thresholds thresholds;
 
     BudgetFilter(BudgetPolicy policy, BudgetPolicy terms, byte[] routeKey, CoreModule.CoreGateway gateway) {
         this.policy = policy;
@@ -52,6 +54,7 @@ final class BudgetFilter implements Filter {
         state = gateway.clusterState(policy);
         bodies = new ModelBodies(terms.maxBody(), gateway);
         counters = gateway.service(BudgetCounters.class);
+        thresholds = Thresholds.of(gateway, "budget", policy.keys()).orElse(null);
     }
 
     /** The key of {@link ClusterState}. */
@@ -161,10 +164,18 @@ final class BudgetFilter implements Filter {
         long ceiling = policy.amountOf(consumer == null ? "" : consumer.plan());
         String key = key(CombinedKey.of(keys, exchange));
         Instant end = policy.periodEnd(Instant.now());
+        Thresholds.Subject subject = thresholds == null ? null : Thresholds.Subject.of(exchange, policy.keys());
         CompletableFuture<Optional<ClusterState.Reservation>> reserved =
                 state.reserve(key, amount, ceiling, end).toCompletableFuture();
         Function<Optional<ClusterState.Reservation>, Boolean> hold = result -> {
-            result.ifPresent(reservation -> bill.add(reservation, amount, cost));
+            result.ifPresent(reservation -> bill.add(
+                    subject == null
+                            ? reservation
+                            : actual -> reservation
+                                    .settle(actual)
+                                    .thenRun(() -> report(subject, state.lastSeen(key, end), ceiling, 1, end)),
+                    amount,
+                    cost));
             return result.isPresent();
         };
         // The bill gets the reservation even if the request has ended meanwhile.
@@ -172,7 +183,21 @@ final class BudgetFilter implements Filter {
                 reserved.isDone() ? reserved.thenApply(hold) : reserved.thenApplyAsync(hold, exchange.loop()),
                 fits -> fits
                         ? Outcome.CONTINUE
-                        : exchange.await(state.sum(key, end), sum -> reject(exchange, amount, ceiling, sum, end)));
+                        : exchange.await(state.sum(key, end), sum -> {
+                            if (subject != null) {
+                                report(subject, sum, ceiling, amount, end);
+                            }
+                            return reject(exchange, amount, ceiling, sum, end);
+                        }));
+    }
+
+    /** A budget is rarely spent to the last millionth. From 80 % on, it is used up when {@code needed} does not fit. */
+    private void report(Thresholds.Subject subject, ClusterState.Sum sum, long ceiling, long needed, Instant end) {
+        long limit = ceiling + sum.added();
+        if (thresholds != null && limit > 0 && sum.settled() >= limit * Thresholds.WARNING) {
+            thresholds.reached(new Thresholds.Use(
+                    "budget", policy.name(), subject, sum.settled(), limit, needed > limit - sum.settled(), end));
+        }
     }
 
     private Outcome reject(CoreContext exchange, long amount, long ceiling, ClusterState.Sum sum, Instant end) {

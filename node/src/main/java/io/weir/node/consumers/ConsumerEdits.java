@@ -9,15 +9,17 @@ import io.weir.node.log.Table;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Turns changes of consumers into one command, which holds only if the rows that it has read are unchanged. Not thread-safe. */
-final class ConsumerEdits {
+public final class ConsumerEdits {
     /** Requests parse it. */
     static final int MAX_BYTES = 32 * 1024;
 
@@ -25,8 +27,9 @@ final class ConsumerEdits {
     private final Configured configured;
     private final Map<ByteBuffer, Row> expected = new LinkedHashMap<>();
     private final Map<ByteBuffer, Row> puts = new LinkedHashMap<>();
+    private final Set<ByteBuffer> moved = new HashSet<>();
 
-    enum Effect {
+    public enum Effect {
         CREATED,
         UPDATED,
         UNCHANGED
@@ -67,7 +70,7 @@ final class ConsumerEdits {
      * @param takesOver whether it may have the name of a configured consumer
      * @throws AdminException if it conflicts with another one; nothing is changed then
      */
-    Effect put(Consumer next, byte[] json, boolean takesOver) {
+    public Effect put(Consumer next, byte[] json, boolean takesOver) {
         byte[] key = StoredConsumers.key(next.name());
         byte[] before = row(key);
         if (before.length == 0 && !takesOver && configured.names.contains(next.name())) {
@@ -78,6 +81,9 @@ final class ConsumerEdits {
         values.forEach(value -> requireFree(value, next.name(), key));
         if (!Arrays.equals(before, json)) {
             release(before, values);
+        }
+        if (takesOver) {
+            moved.add(ByteBuffer.wrap(key));
         }
         // The consumer comes first, so that a request never finds a key without it.
         set(key, json);
@@ -120,6 +126,16 @@ final class ConsumerEdits {
 
     boolean isConfigured(String name) {
         return configured.names.contains(name);
+    }
+
+    List<ConsumerStore.Edit> edits() {
+        return puts.entrySet().stream()
+                .filter(put -> StoredConsumers.isConsumer(put.getValue().key()))
+                .map(put -> new ConsumerStore.Edit(
+                        Objects.requireNonNull(expected.get(put.getKey())).value(),
+                        put.getValue().value(),
+                        moved.contains(put.getKey())))
+                .toList();
     }
 
     Command command() {

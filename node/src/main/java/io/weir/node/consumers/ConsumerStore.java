@@ -47,6 +47,20 @@ public final class ConsumerStore {
     private ConsumerEdits.Configured configured = ConsumerEdits.Configured.of(List.of());
     private boolean running;
 
+    private volatile Observer observer = (command, edits) -> command;
+
+    /** Adds to each command what is to be stored together with it. */
+    public interface Observer {
+        Command with(Command command, List<Edit> edits);
+    }
+
+    /**
+     * The JSON of one consumer; empty if there is none.
+     *
+     * @param moved it comes from the configuration
+     */
+    public record Edit(byte[] before, byte[] after, boolean moved) {}
+
     /** What it needs of the replicated log. */
     public interface Log {
         boolean hasPredecessor();
@@ -85,11 +99,11 @@ public final class ConsumerStore {
     }
 
     /** @param missing nodes that have not confirmed it; they catch up later */
-    record Changed<T>(T result, List<String> missing) {}
+    public record Changed<T>(T result, List<String> missing) {}
 
     /** A consumer that may be stored, with its JSON. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Valid(Consumer consumer, byte[] json) {}
+    public record Valid(Consumer consumer, byte[] json) {}
 
     private record Waiting<T>(Function<ConsumerEdits, T> edit, int weight, CompletableFuture<Changed<T>> result) {
         /** Returns what completes it. A refusal is also only right if the rows that it has read are current. */
@@ -118,12 +132,17 @@ public final class ConsumerStore {
         lingering = CompletableFuture.delayedExecutor(LINGER_MILLIS, TimeUnit.MILLISECONDS, blocking);
     }
 
+    public ConsumerStore observedBy(Observer only) {
+        observer = only;
+        return this;
+    }
+
     public StoredConsumers consumers() {
         return consumers;
     }
 
     /** @throws AdminException if it is valid only in the configuration */
-    Valid validate(Consumer consumer) {
+    public Valid validate(Consumer consumer) {
         for (Consumer.SignatureKey key : consumer.signatureKeys()) {
             if (key.material().kind() != SecretRef.Kind.TEXT) {
                 throw AdminException.badRequest(
@@ -191,7 +210,7 @@ public final class ConsumerStore {
      * @param weight about the number of consumers
      * @param edit runs again if another node was first. If it throws, it must have changed nothing
      */
-    <T> CompletionStage<Changed<T>> change(int weight, Function<ConsumerEdits, T> edit) {
+    public <T> CompletionStage<Changed<T>> change(int weight, Function<ConsumerEdits, T> edit) {
         if (log.hasPredecessor()) {
             throw AdminException.of(
                     503,
@@ -238,7 +257,7 @@ public final class ConsumerStore {
         ConsumerEdits edits = new ConsumerEdits(consumers.table(), configured());
         List<java.util.function.Consumer<List<String>>> ends =
                 batch.stream().map(waiting -> waiting.stage(edits)).toList();
-        return log.write(edits.command(), TIMEOUT)
+        return log.write(observer.with(edits.command(), edits.edits()), TIMEOUT)
                 .exceptionally(failure -> {
                     throw AdminException.notStored();
                 })

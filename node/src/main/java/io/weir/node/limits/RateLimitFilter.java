@@ -8,6 +8,7 @@ import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.Thresholds;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -18,9 +19,11 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +138,9 @@ public final class RateLimitFilter implements Filter {
                 .text(";t=")
                 .number(resetSeconds);
         exchange.response().addLine(line.bytes(), 0, line.length());
+        if (meter.watch != null) {
+            meter.watch.onDecision(exchange, admission == Admission.ADMITTED ? status.remaining() : 0);
+        }
         if (admission == Admission.ADMITTED) {
             return Outcome.CONTINUE;
         }
@@ -234,6 +240,26 @@ public final class RateLimitFilter implements Filter {
         }
     }
 
+    /** Reports a quota from 80 % on. */
+    private record QuotaWatch(Policy.RateLimit policy, Policy.Quota quota, Thresholds thresholds) {
+        void onDecision(FilterContext exchange, long remaining) {
+            long used = quota.requests() - remaining;
+            Thresholds.Subject subject = used < quota.requests() * Thresholds.WARNING
+                    ? null
+                    : Thresholds.Subject.of(exchange, policy.keys());
+            if (subject != null) {
+                thresholds.reached(new Thresholds.Use(
+                        "quota",
+                        policy.name(),
+                        subject,
+                        used,
+                        quota.requests(),
+                        remaining < policy.cost().tokens(),
+                        quota.periodEnd(Instant.now())));
+            }
+        }
+    }
+
     /** A bucket or a quota, with its precomputed headers. */
     private static final class Meter {
         final Limiter limiter;
@@ -248,7 +274,10 @@ public final class RateLimitFilter implements Filter {
         /** The prefix of the header line that reports the remainder. */
         final byte[] lineStart;
 
-        Meter(Limiter limiter, Problem problem, long unit, String name, String parameters) {
+        final @Nullable QuotaWatch watch;
+
+        Meter(Limiter limiter, Problem problem, long unit, String name, String parameters, @Nullable QuotaWatch watch) {
+            this.watch = watch;
             this.limiter = limiter;
             this.problem = problem;
             this.unit = unit;
@@ -319,19 +348,23 @@ public final class RateLimitFilter implements Filter {
         private final CompiledRateLimit[] ofPlans;
 
         public CompiledRateLimit(Policy.RateLimit policy, Limiters limiters) {
+            this(policy, limiters, Optional.empty());
+        }
+
+        CompiledRateLimit(Policy.RateLimit policy, Limiters limiters, Optional<Thresholds> thresholds) {
             this.limiters = limiters;
             name = policy.name();
             shadow = policy.shadow();
             cost = policy.cost();
             costHeader = cost.responseHeader().map(HeaderName::of).orElse(null);
-            meters = meters(policy, limiters);
+            meters = meters(policy, limiters, thresholds);
             plans = policy.plans().keySet().toArray(String[]::new);
             ofPlans = policy.plans().keySet().stream()
-                    .map(plan -> new CompiledRateLimit(policy.ofPlan(plan), limiters))
+                    .map(plan -> new CompiledRateLimit(policy.ofPlan(plan), limiters, thresholds))
                     .toArray(CompiledRateLimit[]::new);
         }
 
-        private static Meter[] meters(Policy.RateLimit policy, Limiters limiters) {
+        private static Meter[] meters(Policy.RateLimit policy, Limiters limiters, Optional<Thresholds> thresholds) {
             List<Meter> meters = new ArrayList<>();
             if (policy.allowance().hasRate()) {
                 // Without the margin, rounding errors turn some windows of 60 s into 61 s.
@@ -341,13 +374,21 @@ public final class RateLimitFilter implements Filter {
                         LIMITED,
                         policy.cost().tokens(),
                         policy.name(),
-                        "q=" + policy.burst() + ";w=" + window));
+                        "q=" + policy.burst() + ";w=" + window,
+                        null));
             }
             String name = meters.isEmpty() ? policy.name() : policy.name() + ":quota";
             policy.allowance()
                     .quota()
-                    .ifPresent(quota ->
-                            meters.add(new Meter(limiters.quota(policy), EXCEEDED, 1, name, "q=" + quota.requests())));
+                    .ifPresent(quota -> meters.add(new Meter(
+                            limiters.quota(policy),
+                            EXCEEDED,
+                            1,
+                            name,
+                            "q=" + quota.requests(),
+                            thresholds
+                                    .map(events -> new QuotaWatch(policy, quota, events))
+                                    .orElse(null))));
             return meters.toArray(Meter[]::new);
         }
 

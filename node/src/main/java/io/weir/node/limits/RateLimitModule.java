@@ -11,6 +11,7 @@ import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.Thresholds;
 import io.weir.node.support.Metrics;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Filter;
@@ -34,7 +35,10 @@ public final class RateLimitModule implements NodeModule {
         Map<String, CompiledRateLimit> limits = new HashMap<>();
         for (Policy policy : gateway.configuration().policies()) {
             if (policy instanceof Policy.RateLimit limit) {
-                limits.put(limit.name(), new CompiledRateLimit(limit, gateway.service(Limiters.class)));
+                limits.put(
+                        limit.name(),
+                        new CompiledRateLimit(
+                                limit, gateway.service(Limiters.class), Thresholds.of(gateway, "quota", limit.keys())));
             }
         }
         Map<String, Filter> shared = new HashMap<>();

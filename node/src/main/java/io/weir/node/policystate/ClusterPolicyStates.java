@@ -116,6 +116,11 @@ public final class ClusterPolicyStates implements PolicyStates {
         }
 
         @Override
+        public Sum lastSeen(String key, Instant periodEnd) {
+            return sums.lastSeen(sumKey(key, periodEnd));
+        }
+
+        @Override
         public CompletionStage<Boolean> raise(String key, long amount, Instant periodEnd, String id) {
             require(amount >= 0, "an amount of at least 0");
             return sums.raise(

@@ -111,6 +111,10 @@ final class ClusterSums {
         return known.isPresent() ? CompletableFuture.completedFuture(known.get()) : read(key);
     }
 
+    ClusterState.Sum lastSeen(SumKey key) {
+        return ledger.lastSeen(key);
+    }
+
     private CompletionStage<ClusterState.Sum> read(SumKey key) {
         return log.get(
                         table(key),

@@ -12,6 +12,7 @@ import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.ErrorsReport;
+import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Duration;
@@ -63,6 +64,19 @@ final class Findings {
         return drained.entrySet().stream()
                 .filter(Map.Entry::getValue)
                 .map(upstream -> new Finding(CRITICAL, "upstream", upstream.getKey(), "all endpoints drained", "", ""))
+                .toList();
+    }
+
+    static List<Finding> ofWebhooks(EventsReport.Webhooks report) {
+        return report.webhooks().stream()
+                .filter(webhook -> !webhook.problem().isEmpty())
+                .map(webhook -> new Finding(
+                        WARNING,
+                        "webhook",
+                        webhook.name(),
+                        "has not accepted events: " + webhook.problem(),
+                        webhook.since(),
+                        ""))
                 .toList();
     }
 

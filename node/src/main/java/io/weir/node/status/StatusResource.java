@@ -13,6 +13,7 @@ import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.errors.ClusterErrors;
+import io.weir.node.events.EventReports;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.Snapshots;
@@ -112,6 +113,11 @@ public final class StatusResource implements AdminExtension {
                 "credentials",
                 new Part<>(() -> CompletableFuture.completedFuture(
                         Findings.ofCredentials(snapshots.current().upstreams().values()))));
+        return this;
+    }
+
+    public StatusResource withWebhooks(EventReports events) {
+        checks.put("webhooks", new Part<>(() -> events.webhooks().thenApply(Findings::ofWebhooks)));
         return this;
     }
 

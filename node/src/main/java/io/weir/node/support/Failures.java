@@ -1,6 +1,16 @@
 package io.weir.node.support;
 
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
 
 /** Failures of asynchronous work. */
 public final class Failures {
@@ -11,5 +21,37 @@ public final class Failures {
         return failure instanceof CompletionException && failure.getCause() != null
                 ? unwrap(failure.getCause())
                 : failure;
+    }
+
+    /**
+     * Why a call to another server has failed, without its address or any secret.
+     *
+     * @param known names further causes
+     */
+    public static String ofCall(Throwable failure, Function<Throwable, Optional<String>> known) {
+        String reason = "";
+        Throwable root = failure;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            reason = known.apply(cause).orElse(ofNetwork(cause).orElse(reason));
+            root = cause;
+        }
+        return reason.isEmpty()
+                ? "the exchange with the server failed (" + root.getClass().getSimpleName() + ")"
+                : reason;
+    }
+
+    private static Optional<String> ofNetwork(Throwable cause) {
+        if (cause instanceof CertificateException) {
+            return Optional.of("the server's certificate is not trusted, or is for another name");
+        } else if (cause instanceof SSLException) {
+            return Optional.of("the TLS handshake failed");
+        } else if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
+            return Optional.of("the server's name cannot be resolved");
+        } else if (cause instanceof TimeoutException
+                || cause instanceof SocketTimeoutException
+                || cause instanceof HttpTimeoutException) {
+            return Optional.of("the server did not respond in time");
+        }
+        return cause instanceof ConnectException ? Optional.of("the connection failed") : Optional.empty();
     }
 }

@@ -17,6 +17,7 @@ import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.RegistrationService;
 import io.weir.node.errors.ClusterErrors;
+import io.weir.node.events.EventReports;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.limits.LimitQuery;
@@ -40,6 +41,7 @@ import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.SpendReports;
 import io.weir.node.versions.TrafficService;
+import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.NodeReport;
@@ -138,6 +140,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 NodeServices.NONE
                         .with(Snapshots.class, new Snapshots())
                         .with(NodeCalls.class, logCalls)
+                        .with(EventReports.class, new NoEvents())
                         .with(PolicyStates.class, FakePorts.localStates())
                         .with(SpendReports.class, TestUsage.NO_SPENDING)
                         .with(LimitQuery.class, this)
@@ -371,6 +374,18 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
         @Override
         public CompletionStage<WhatIfReport> whatIf(GatewayConfig candidate) {
             throw new UnsupportedOperationException();
+        }
+    }
+
+    private static final class NoEvents implements EventReports {
+        @Override
+        public CompletionStage<EventsReport> page(long after, int limit) {
+            return CompletableFuture.completedFuture(new EventsReport(List.of(), Long.toString(after), false));
+        }
+
+        @Override
+        public CompletionStage<EventsReport.Webhooks> webhooks() {
+            return CompletableFuture.completedFuture(new EventsReport.Webhooks(List.of()));
         }
     }
 }

@@ -14,6 +14,7 @@ import io.weir.protocol.admin.ConsumerReports;
 import io.weir.protocol.admin.ConsumerUsage;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.ErrorsReport;
+import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.KeysReport;
 import io.weir.protocol.admin.LimitView;
@@ -109,6 +110,9 @@ class OpenApiTest {
             Map.entry("Budgets", SpendReport.Budgets.class),
             Map.entry("Budget", SpendReport.Budget.class),
             Map.entry("TopUp", SpendReport.TopUp.class),
+            Map.entry("ConsumerEvents", EventsReport.class),
+            Map.entry("Webhooks", EventsReport.Webhooks.class),
+            Map.entry("Webhook", EventsReport.Webhook.class),
             Map.entry("Usage", UsageReport.class),
             Map.entry("Crash", UsageReport.Crash.class),
             Map.entry("ApiKeys", KeysReport.class),

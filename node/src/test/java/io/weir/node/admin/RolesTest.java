@@ -96,6 +96,8 @@ class RolesTest {
         "GET /v1/spend: viewer",
         "GET /v1/budgets: viewer",
         "POST /v1/budgets/{policy}/top-ups: operator",
+        "GET /v1/consumer-events: viewer",
+        "GET /v1/webhooks: viewer",
         "GET /v1/limits: viewer",
         "GET /v1/limits/consumers: viewer",
         "DELETE /v1/limits: operator",
@@ -178,7 +180,10 @@ class RolesTest {
     }
 
     private static boolean isForTheConsumerRole(String path, String needed) {
-        return needed.equals("anybody") || path.startsWith("/v1/consumers") || path.equals("/v1/whoami");
+        return path.equals("/v1/consumer-events")
+                || needed.equals("anybody")
+                || path.startsWith("/v1/consumers")
+                || path.equals("/v1/whoami");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
+import io.weir.node.state.Thresholds;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,6 +200,22 @@ class BudgetOnTheWireTest {
                             "can cost 0.001198, and 0.00096 are left of the budget team until");
             assertThat(post(gateway, "/v1/messages", ASK).body()).contains("\"type\":\"error\"", "billing_error");
             awaitCharged(1040);
+        }
+    }
+
+    @Test
+    void aBudgetIsReportedFromEightyPercentOn() {
+        List<Thresholds.Use> uses = new CopyOnWriteArrayList<>();
+        try (TestBackend backend = backend(200, "", USAGE.replace("50", "98"));
+                TestGateway gateway = TestGateway.start(
+                        ports -> ports.with(Thresholds.class, uses::add),
+                        DOCUMENT.formatted(backend.address(), backend.address(), "own")
+                                + "webhooks: [{ name: list }]")) {
+            IntStream.range(0, 10).forEach(i -> post(gateway, CHAT, ASK));
+
+            assertThat(uses)
+                    .extracting(use -> use.used() + " " + use.exhausted())
+                    .containsExactly("8000 false", "9000 false", "9000 true");
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.Thresholds;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
@@ -14,6 +15,7 @@ import io.weir.protocol.hash.Sha256;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,7 @@ class PlansTest {
             plans:
               - { name: free, routes: [orders], quota: { requests: 3, per: year } }
               - { name: gold, routes: [orders, model], quota: { requests: 6, per: year }, budget: { amount: 1, per: year } }
+            webhooks: [{ name: list, events: [quota.*] }]
             consumers:
               - { name: acme, plan: free, api-keys: [{ sha256: %s }] }
             """;
@@ -51,6 +54,7 @@ class PlansTest {
 
     @Test
     void aChangeOfPlanHoldsAtOnceAndKeepsTheCount(@TempDir Path folder) {
+        List<Thresholds.Use> uses = new CopyOnWriteArrayList<>();
         AtomicReference<ClusterLimits> limits = new AtomicReference<>();
         try (InProcessCluster cluster =
                         InProcessCluster.of(1, folder, system -> limits.set(ClusterLimits.start(system)));
@@ -61,7 +65,9 @@ class PlansTest {
                     .join();
             String free = DOCUMENT.formatted(backend.address(), Sha256.hex("k"));
             try (TestGateway gateway = TestGateway.start(
-                            ports -> ports.with(Limiters.class, Objects.requireNonNull(limits.get())), free);
+                            ports -> ports.with(Limiters.class, Objects.requireNonNull(limits.get()))
+                                    .with(Thresholds.class, uses::add),
+                            free);
                     WireClient client = gateway.client()) {
                 assertThat(statuses(client, "/chat/completions", 1)).containsExactly(403);
                 assertThat(statuses(client, "/orders", 4)).containsExactly(200, 200, 200, 429);
@@ -73,6 +79,11 @@ class PlansTest {
                         + "\r\n\r\n" + body);
                 assertThat(client.answer().body()).contains("can cost 1.80, and 1.00 are left of the budget @plan");
                 assertThat(statuses(client, "/orders", 3)).containsExactly(200, 200, 429);
+
+                assertThat(uses.stream()
+                                .map(use -> use.policy() + " " + use.used() + " " + use.exhausted())
+                                .distinct())
+                        .containsExactly("@plan/free 3 true", "@plan/gold 5 false", "@plan/gold 6 true");
 
                 gateway.change(free.replace("plan: free, ", ""));
                 assertThat(statuses(client, "/orders", 1)).containsExactly(403);

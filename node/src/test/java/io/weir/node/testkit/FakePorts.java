@@ -24,6 +24,7 @@ import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Spending;
+import io.weir.node.state.Thresholds;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.testkit.LocalState;
@@ -120,6 +121,7 @@ public final class FakePorts {
                 NodeServices.NONE
                         .with(PolicyStates.class, localStates())
                         .with(Spending.class, Spending.NONE)
+                        .with(Thresholds.class, use -> {})
                         .with(BudgetCounters.class, new BudgetCounters(Spending.NONE))
                         .with(ProviderPauses.class, new ProviderPauses(InstantSource.system()))
                         .with(Limiters.class, limiters)

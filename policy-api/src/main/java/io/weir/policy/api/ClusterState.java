@@ -28,6 +28,9 @@ public interface ClusterState {
      */
     CompletionStage<Optional<Reservation>> reserve(String key, long amount, long ceiling, Instant periodEnd);
 
+    /** What this node knows of a sum that it has just used, without a message. It may lack the last half second of other nodes. */
+    Sum lastSeen(String key, Instant periodEnd);
+
     /** The state of a sum. Settlements can be half a second behind. */
     CompletionStage<Sum> sum(String key, Instant periodEnd);
 

@@ -133,6 +133,16 @@ public final class SumLedger {
                 .map(SumAccount.Seen::sum);
     }
 
+    /** Any thread. With what this node has settled since. */
+    public ClusterState.Sum lastSeen(SumKey key) {
+        SumAccount account = accounts.get(key);
+        if (account == null) {
+            return new ClusterState.Sum(0, 0, 0);
+        }
+        ClusterState.Sum sum = account.seen.sum();
+        return new ClusterState.Sum(sum.taken(), sum.settled() + account.unreported.get(), sum.added());
+    }
+
     private void book(SumAccount account, long reserved, long amount) {
         account.unreported.addAndGet(amount);
         account.credit.addAndGet(reserved - amount);

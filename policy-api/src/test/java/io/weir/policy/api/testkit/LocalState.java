@@ -70,6 +70,11 @@ public final class LocalState implements ClusterState {
     }
 
     @Override
+    public Sum lastSeen(String key, Instant periodEnd) {
+        return add(List.of(key, periodEnd), 0, 0, 0);
+    }
+
+    @Override
     public synchronized CompletionStage<Boolean> raise(String key, long amount, Instant periodEnd, String id) {
         boolean first = raises.add(List.of(key, periodEnd, id));
         add(List.of(key, periodEnd), 0, 0, first ? amount : 0);

@@ -1,0 +1,236 @@
+package io.weir.node.events;
+
+import io.weir.config.model.Webhook;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.state.HttpCalls;
+import io.weir.node.state.Secrets;
+import io.weir.node.state.Snapshot;
+import io.weir.node.state.Snapshots;
+import io.weir.node.state.Thresholds;
+import io.weir.node.support.Daemons;
+import io.weir.node.support.OnDemandTask;
+import io.weir.protocol.admin.EventsReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the feed and the deliveries on the node that leads. Without {@code webhooks}, nothing runs and nothing is sent. Thread-safe. */
+public final class ClusterEvents implements EventReports {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterEvents.class);
+    private static final Duration INTERVAL = Duration.ofMillis(20);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
+    private static final Duration MAX_SLEEP = Duration.ofDays(1);
+    private static final int MAX_COUNTED = 100;
+
+    private final ActorSystem<?> system;
+    private final Snapshots snapshots;
+    private final InstantSource clock;
+    private final BlockingLog log;
+    private final Outbox outbox;
+    private final ConsumerWatch consumers;
+    private final EventFeed feed;
+    private final WebhookSender sender;
+    private final Loop feeding;
+    private final Map<String, Loop> queues = new ConcurrentHashMap<>();
+    private volatile boolean used;
+    private volatile BooleanSupplier isCurrent = () -> false;
+
+    // Confined to the feed's loop.
+    private long cleanedRevision;
+    private long sweptDay;
+
+    public ClusterEvents(
+            ActorSystem<?> system,
+            Snapshots snapshots,
+            StoredConsumers stored,
+            HttpCalls http,
+            Secrets secrets,
+            InstantSource clock) {
+        this.system = system;
+        this.snapshots = snapshots;
+        this.clock = clock;
+        log = new BlockingLog(ClusterLog.get(system));
+        outbox = new Outbox(this::receivers, () -> log.log().position().index(), clock);
+        consumers = new ConsumerWatch(outbox, log, stored);
+        feed = new EventFeed(log);
+        sender = new WebhookSender(http, secrets, clock);
+        feeding = new Loop("events", this::feed);
+        log.log().subscribe(Outbox.SIGNAL, texts -> {
+            used |= !texts.isEmpty();
+            wake();
+        });
+        snapshots.onActivate(snapshot -> wake());
+        Members.onChange(system, this::wake);
+    }
+
+    /** @param runsLatest whether this node runs the configuration that its copy of the log has */
+    public void start(BooleanSupplier runsLatest) {
+        isCurrent = runsLatest;
+        wake();
+    }
+
+    public ConsumerStore.Observer ofConsumers() {
+        return consumers;
+    }
+
+    public Thresholds thresholds() {
+        return new ThresholdEvents(outbox, log.log());
+    }
+
+    /**
+     * Reads the secrets of the receivers. Blocks.
+     *
+     * @throws StagingException if one cannot be used
+     */
+    public void check(List<Webhook> receivers) {
+        receivers.forEach(sender::to);
+    }
+
+    private List<Webhook> receivers() {
+        return snapshots.current().document().webhooks();
+    }
+
+    private void wake() {
+        if (used || !receivers().isEmpty()) {
+            used = true;
+            feeding.wake();
+        }
+    }
+
+    private Instant feed() {
+        Snapshot snapshot = snapshots.current();
+        List<Webhook> receivers = snapshot.document().webhooks();
+        Instant now = clock.instant();
+        // An event may be of a receiver that this node does not know yet.
+        if (snapshot.revision() == 0 || !isCurrent.getAsBoolean()) {
+            return now.plus(AFTER_FAILURE);
+        }
+        boolean more =
+                !consumers.compare(snapshot.revision(), snapshot.document().consumers());
+        Instant next = consumers.announce(snapshot.document().consumers(), now);
+        more |= feed.advance(receivers, now);
+        queues.keySet().retainAll(receivers.stream().map(Webhook::name).toList());
+        receivers.stream().filter(receiver -> receiver.url().isPresent()).forEach(receiver -> queues.computeIfAbsent(
+                        receiver.name(), this::queue)
+                .wake());
+        if (cleanedRevision != snapshot.revision()) {
+            boolean found = ReceiverQueue.forgetOthers(log, receivers);
+            cleanedRevision = found ? 0 : snapshot.revision();
+            more |= found;
+        }
+        if (sweptDay != now.getEpochSecond() / MAX_SLEEP.toSeconds()) {
+            sweptDay = now.getEpochSecond() / MAX_SLEEP.toSeconds();
+            log.log().dropExpired(now);
+        }
+        return more ? now : next;
+    }
+
+    private Loop queue(String name) {
+        ReceiverQueue queue = new ReceiverQueue(log, sender, clock);
+        return new Loop("webhooks", () -> receivers().stream()
+                .filter(receiver ->
+                        receiver.name().equals(name) && receiver.url().isPresent())
+                .findFirst()
+                .map(queue::deliver)
+                .orElse(Instant.MAX));
+    }
+
+    @Override
+    public CompletionStage<EventsReport> page(long after, int limit) {
+        return feed.page(after, limit);
+    }
+
+    @Override
+    public CompletionStage<EventsReport.Webhooks> webhooks() {
+        List<CompletableFuture<EventsReport.Webhook>> all = receivers().stream()
+                .filter(receiver -> receiver.url().isPresent())
+                .map(receiver -> state(receiver.name()).toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> new EventsReport.Webhooks(
+                        all.stream().map(CompletableFuture::join).toList()));
+    }
+
+    /** Events that have failed come after the new ones. */
+    private CompletionStage<EventsReport.Webhook> state(String name) {
+        byte[] prefix = Delivery.prefix(name);
+        byte[] failed = new Delivery(1, 0, 0, "", Event.object()).row(name).key();
+        return log.log()
+                .scan(Delivery.TABLE, prefix, MAX_COUNTED)
+                .thenCombine(log.log().scan(Delivery.TABLE, failed, 1), (rows, retried) -> {
+                    Optional<Delivery> first = retried.stream()
+                            .filter(row -> row.startsWith(prefix))
+                            .map(Delivery::of)
+                            .findFirst();
+                    return new EventsReport.Webhook(
+                            name,
+                            (int) rows.stream()
+                                    .filter(row -> row.startsWith(prefix))
+                                    .count(),
+                            first.map(Delivery::problem).orElse(""),
+                            first.map(delivery ->
+                                            delivery.event().path("timestamp").asText())
+                                    .orElse(""));
+                });
+    }
+
+    /** Runs a step that blocks, in a thread of its own and only while this node leads. The step returns when it is due again. */
+    private final class Loop {
+        private final Supplier<Instant> step;
+        private final OnDemandTask task;
+
+        Loop(String name, Supplier<Instant> step) {
+            this.step = step;
+            OnDemandTask.Scheduler timer = Periodic.scheduler(system);
+            task = new OnDemandTask(
+                    name,
+                    INTERVAL,
+                    (run, delay) -> timer.schedule(() -> Daemons.start("weir-" + name, run), delay),
+                    this::run);
+        }
+
+        void wake() {
+            if (Members.of(system).leads()) {
+                task.wake();
+            }
+        }
+
+        private boolean run() {
+            Members members = Members.of(system);
+            if (!members.leads() || members.isIsolated()) {
+                return false;
+            }
+            Instant next;
+            try {
+                next = step.get();
+            } catch (CompletionException e) {
+                LOG.debug("events wait for a majority", e);
+                next = clock.instant().plus(AFTER_FAILURE);
+            }
+            if (next.equals(Instant.MAX)) {
+                return false;
+            }
+            Duration delay = Duration.between(clock.instant(), next);
+            if (delay.compareTo(INTERVAL) > 0) {
+                task.wakeAfter(delay.compareTo(MAX_SLEEP) < 0 ? delay : MAX_SLEEP);
+            }
+            return delay.compareTo(INTERVAL) <= 0;
+        }
+    }
+}

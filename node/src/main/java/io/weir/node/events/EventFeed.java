@@ -1,0 +1,97 @@
+package io.weir.node.events;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.Webhook;
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import io.weir.node.log.Rows;
+import io.weir.protocol.admin.EventsReport;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Moves events from the {@link Outbox} into one sequence, and into the queue of each receiver. Each step is one conditional command,
+ * so two nodes that take it at once do no harm.
+ */
+final class EventFeed {
+    static final Duration KEPT = Duration.ofDays(7);
+
+    /** Part of the stored format: each event by its cursor. */
+    private static final String TABLE = Outbox.PREFIX + "feed";
+
+    /** The row with the last cursor and the last one that was deleted. It comes before all events. */
+    private static final byte[] HEAD = {0};
+
+    private static final int BATCH = 200;
+
+    private final BlockingLog log;
+
+    EventFeed(BlockingLog log) {
+        this.log = log;
+    }
+
+    private static byte[] key(long cursor) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put((byte) 1).putLong(cursor).array();
+    }
+
+    private static long cursor(Row row) {
+        return ByteBuffer.wrap(row.key()).getLong(1);
+    }
+
+    /** Returns whether there was anything to move. Blocks. */
+    boolean advance(List<Webhook> receivers, Instant now) {
+        List<Row> taken = log.scan(Outbox.TABLE, new byte[1], BATCH);
+        if (taken.isEmpty()) {
+            return false;
+        }
+        Row head = new Row(HEAD, log.get(TABLE, HEAD));
+        long[] cursors = Row.columns(head.value(), 2);
+        List<Row> feed = new ArrayList<>();
+        // Cursors follow the clock, so that they also rise in a cluster that was formed anew.
+        long oldest = now.minus(KEPT).toEpochMilli() * 1000;
+        for (Row old : log.scan(TABLE, key(0), 2 * taken.size())) {
+            if (cursor(old) < oldest) {
+                feed.add(new Row(old.key(), Row.NONE));
+                cursors[1] = cursor(old);
+            }
+        }
+        List<Row> deliveries = new ArrayList<>();
+        for (Row row : taken) {
+            long cursor = Math.max(cursors[0] + 1, now.toEpochMilli() * 1000);
+            cursors[0] = cursor;
+            ObjectNode event = Event.parse(row.value()).put("cursor", Long.toString(cursor));
+            feed.add(new Row(key(cursor), Event.bytes(event)));
+            receivers.stream()
+                    .filter(receiver -> receiver.url().isPresent()
+                            && receiver.takes(event.path("type").asText()))
+                    .forEach(receiver -> deliveries.add(new Delivery(0, cursor, 0, "", event).row(receiver.name())));
+        }
+        feed.add(new Row(HEAD, Row.counts(cursors)));
+        log.write(Command.of(
+                Rows.of(Outbox.TABLE, Rows.Op.EXPECT, taken),
+                Rows.of(TABLE, Rows.Op.EXPECT, List.of(head)),
+                Rows.of(
+                        Outbox.TABLE,
+                        Rows.Op.PUT,
+                        taken.stream().map(row -> new Row(row.key(), Row.NONE)).toList()),
+                Rows.of(TABLE, Rows.Op.PUT, feed),
+                Rows.of(Delivery.TABLE, Rows.Op.PUT, deliveries)));
+        return true;
+    }
+
+    /** @param after 0 for the oldest that are kept */
+    CompletionStage<EventsReport> page(long after, int limit) {
+        return log.log().scan(TABLE, key(after + 1), limit).thenCompose(rows -> log.log()
+                .get(TABLE, List.of(HEAD))
+                .thenApply(head -> new EventsReport(
+                        rows.stream()
+                                .<Object>map(row -> Event.parse(row.value()))
+                                .toList(),
+                        Long.toString(rows.isEmpty() ? after : cursor(rows.get(rows.size() - 1))),
+                        after > 0 && after < Row.columns(head.rows().get(0).value(), 2)[1])));
+    }
+}
