@@ -224,6 +224,28 @@ public record Route(
             cookies = List.copyOf(cookies);
         }
 
+        /** Requests for another path from where this route can be reached, whatever headers and methods it requires. */
+        public Match beside(String otherPath) {
+            return new Match(
+                    hosts,
+                    otherPath,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    listeners,
+                    List.of(),
+                    Optional.empty(),
+                    priority,
+                    new Extras(
+                            0,
+                            false,
+                            extras.sites(),
+                            extras.addresses(),
+                            extras.scheme(),
+                            Optional.empty(),
+                            List.of()));
+        }
+
         public Match(
                 List<String> hosts,
                 String path,

@@ -43,7 +43,7 @@ public final class AuthenticateReader {
             fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
-        Optional<FailedLoginLimit> guessing = failureLimit(fields);
+        Optional<FailedLoginLimit> guessing = failureLimit(fields.renamed("guessing", "failure-limit"));
         boolean strips = fields.value("other-routes", ValueParsers.either("strip", "keep"), "strip or keep")
                 .orElse(true);
         List<String> groups = ScopeReader.groups(fields);
@@ -133,9 +133,9 @@ public final class AuthenticateReader {
         return items.stream().anyMatch(item -> isAnonymous(item) || hidesAnonymous(item));
     }
 
-    /** Reads {@code authenticate.failure-limit}: {@code off} or the number of failures allowed. */
-    private static Optional<FailedLoginLimit> failureLimit(MappingReader fields) {
-        SyntaxNode tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
+    /** Reads {@code failure-limit}: {@code off} or the number of failures allowed. */
+    public static Optional<FailedLoginLimit> failureLimit(MappingReader fields) {
+        SyntaxNode tree = fields.tree("failure-limit");
         if (tree == null) {
             return Optional.of(FailedLoginLimit.DEFAULT);
         }

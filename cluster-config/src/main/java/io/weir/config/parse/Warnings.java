@@ -13,6 +13,7 @@ import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Template;
+import io.weir.config.model.TokenIssuer;
 import io.weir.config.model.Upstream;
 import io.weir.protocol.http.value.IpAddress;
 import java.util.ArrayList;
@@ -367,9 +368,15 @@ public final class Warnings {
             if (names.isEmpty()) {
                 return;
             }
+            List<String> ownIssuers = document.policies().stream()
+                    .filter(TokenIssuer.class::isInstance)
+                    .map(policy -> ((TokenIssuer) policy).issuer())
+                    .toList();
             for (Policy policy : document.policies()) {
                 if (policy instanceof Policy.Authenticate authenticate) {
                     authenticate.requirement().credentials().stream()
+                            .filter(credential -> !(credential instanceof Credential.Jwt jwt
+                                    && ownIssuers.containsAll(jwt.issuers())))
                             .flatMap(credential -> mapping(credential).stream())
                             .filter(ClaimMapping::byName)
                             .findFirst()

@@ -19,6 +19,7 @@ import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.auth.token.OidcAdminRoles;
+import io.weir.node.auth.token.OwnIssuer;
 import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.certificates.AdminTls;
 import io.weir.node.certificates.CertificateWiring;
@@ -42,6 +43,7 @@ import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.internals.pekko.PrivateActors;
+import io.weir.node.issuer.SigningKeys;
 import io.weir.node.log.FileDisk;
 import io.weir.node.membership.JoinWatch;
 import io.weir.node.membership.Membership;
@@ -65,6 +67,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -421,6 +424,8 @@ final class WeirNode implements RejoinLoop.Node {
         providers.registerMetrics(telemetry);
         EndpointStatuses statuses = new EndpointStatuses();
         control.cache.openPeers(settings.cluster(), own.system(), dataPlane, statuses);
+        SigningKeys.Store signingKeys =
+                new SigningKeys.Store(keys.vault(), blocking, InstantSource.system(), System::nanoTime);
         SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(
                 statuses,
                 control.endpoints(),
@@ -429,7 +434,10 @@ final class WeirNode implements RejoinLoop.Node {
                 secrets,
                 files,
                 CryptoWorkers.start(),
-                control.services.with(IdentityProviders.class, providers)));
+                control.services
+                        .with(IdentityProviders.class, providers)
+                        .with(SigningKeys.Store.class, signingKeys)
+                        .with(OwnIssuer.Directory.class, signingKeys)));
         GatewayStager stager = new GatewayStager(
                 certificates,
                 compiler,

@@ -2,8 +2,10 @@ package io.weir.node.auth;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
+import io.weir.config.model.TokenIssuer;
 import io.weir.node.auth.StripOtherCredentialsFilter.HostCredentials;
 import io.weir.node.auth.decide.AccessCondition;
+import io.weir.node.auth.token.OwnIssuer;
 import io.weir.node.protection.DenyFilter;
 import io.weir.node.state.CoreModule.CoreGateway;
 import io.weir.node.state.CoreModule.CoreRoute;
@@ -39,6 +41,7 @@ public final class AuthFilters {
     private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
     private final Map<String, Filter> dropOwnIdentity = new HashMap<>();
     private final Filter denyWithoutRule = new DenyFilter(NO_RULE);
+    private final Map<String, OwnIssuer> issuers = new HashMap<>();
     private final CoreGateway gateway;
     private final AuthPorts ports;
     private final AuthenticationState authentication;
@@ -58,6 +61,18 @@ public final class AuthFilters {
         dropIdentity = new StripIdentityHeadersFilter(identityFields);
         hostCredentials = new HostCredentials(document);
         deniesWithoutRule = document.defaults().deniesWithoutRule();
+        for (Policy policy : document.policies()) {
+            if (policy instanceof TokenIssuer endpoint) {
+                issuers.put(
+                        endpoint.issuer(),
+                        ports.services().get(OwnIssuer.Directory.class).of(endpoint));
+            }
+        }
+    }
+
+    /** Its failures count together with those of the authenticate policies that have the same limit. */
+    public ClientSecrets clientSecrets(Optional<Policy.FailedLoginLimit> limit) {
+        return new ClientSecrets(consumers, ports.revocations(), authentication.guesses(limit, ""));
     }
 
     public ConsumerIndex consumers() {
@@ -125,7 +140,7 @@ public final class AuthFilters {
 
     AuthenticateFilter authenticator(Policy.Authenticate policy) {
         return authenticate.computeIfAbsent(
-                policy.name(), name -> AuthenticateFilter.of(policy, consumers, ports, authentication));
+                policy.name(), name -> AuthenticateFilter.of(policy, consumers, ports, authentication, issuers));
     }
 
     /** The filter that strips credentials meant for other routes of these hosts. Shared by routes with the same policies. */

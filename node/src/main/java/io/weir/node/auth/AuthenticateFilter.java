@@ -8,6 +8,7 @@ import io.weir.node.auth.Authenticator.Result;
 import io.weir.node.auth.IdentityHeaders.IdentityHeaderTemplates;
 import io.weir.node.auth.decide.CredentialRequirement;
 import io.weir.node.auth.decide.CredentialRequirement.State;
+import io.weir.node.auth.token.OwnIssuer;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DenialFormat;
 import io.weir.node.state.StalenessGuard;
@@ -99,16 +100,25 @@ public final class AuthenticateFilter implements Filter {
 
     public static AuthenticateFilter of(
             Policy.Authenticate policy, ConsumerIndex consumers, AuthPorts ports, AuthenticationState state) {
+        return of(policy, consumers, ports, state, Map.of());
+    }
+
+    static AuthenticateFilter of(
+            Policy.Authenticate policy,
+            ConsumerIndex consumers,
+            AuthPorts ports,
+            AuthenticationState state,
+            Map<String, OwnIssuer> issuers) {
         List<Authenticator> authenticators = new ArrayList<>();
         FailedLoginLimiter guesses = state.guesses(policy);
         CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());
-        AuthenticatorContext parts = new AuthenticatorContext(consumers, ports, state, stripping, guesses);
+        AuthenticatorContext parts = new AuthenticatorContext(consumers, ports, state, stripping, guesses, issuers);
         CredentialRequirement need = need(policy.requirement(), parts, authenticators);
         List<Authenticator> strippers = new ArrayList<>();
         if (policy.forwardCredentials()) {
             need(
                     policy.requirement(),
-                    new AuthenticatorContext(consumers, ports, state, new CredentialStripper(false), guesses),
+                    new AuthenticatorContext(consumers, ports, state, new CredentialStripper(false), guesses, issuers),
                     strippers);
         }
         IdentityHeaderTemplates forwarded = new IdentityHeaderTemplates(policy.forward());

@@ -13,6 +13,7 @@ import io.weir.policy.api.BoundedWork;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Authentication state that outlives revisions: compiled consumers, recent password checks and failed logins. Thread-safe. */
 public final class AuthenticationState {
@@ -62,9 +63,11 @@ public final class AuthenticationState {
      * team has its own, as its users are other people with the same names.
      */
     FailedLoginLimiter guesses(Policy.Authenticate policy) {
-        String scope = policy.stripsElsewhere() ? "" : " at " + policy.name();
-        return policy.guessing()
-                .map(terms ->
+        return guesses(policy.guessing(), policy.stripsElsewhere() ? "" : " at " + policy.name());
+    }
+
+    FailedLoginLimiter guesses(Optional<FailedLoginLimit> limit, String scope) {
+        return limit.map(terms ->
                         guesses.get(Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters)))
                 .orElse(FailedLoginLimiter.NOT_COUNTED);
     }

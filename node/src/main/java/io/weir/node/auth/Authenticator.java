@@ -1,11 +1,13 @@
 package io.weir.node.auth;
 
 import io.weir.node.auth.FailedLoginLimiter.FailedLogin;
+import io.weir.node.auth.token.OwnIssuer;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,13 +102,27 @@ interface Authenticator {
         return "";
     }
 
-    /** The dependencies of one policy's authenticators. */
+    /**
+     * The dependencies of one policy's authenticators.
+     *
+     * @param issuers the token endpoints of the configuration, by their issuers
+     */
     record AuthenticatorContext(
             ConsumerIndex consumers,
             AuthPorts ports,
             AuthenticationState state,
             CredentialStripper stripping,
-            FailedLoginLimiter guesses) {}
+            FailedLoginLimiter guesses,
+            Map<String, OwnIssuer> issuers) {
+        AuthenticatorContext(
+                ConsumerIndex consumers,
+                AuthPorts ports,
+                AuthenticationState state,
+                CredentialStripper stripping,
+                FailedLoginLimiter guesses) {
+            this(consumers, ports, state, stripping, guesses, Map.of());
+        }
+    }
 
     /**
      * Strips credentials according to the policy. Authenticators use this instead of the exchange's own methods.

@@ -21,8 +21,10 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The consumers of a revision and the stored ones, found by their names and API keys. A stored one replaces a configured one of its name. Thread-safe. */
@@ -51,7 +53,7 @@ public final class ConsumerIndex {
     private final StoredKeys<Key> recent;
 
     /** @param result returned when the key matches */
-    private record Key(
+    record Key(
             ConsumerPlan owner,
             String id,
             String sha256,
@@ -59,6 +61,10 @@ public final class ConsumerIndex {
             long notBeforeMillis,
             long expiresMillis,
             Result result) {
+        Identity identity() {
+            return ((Result.ValidCredential) result).identity();
+        }
+
         boolean isTimely() {
             if (notBeforeMillis == Long.MIN_VALUE && expiresMillis == Long.MAX_VALUE) {
                 return true;
@@ -279,9 +285,11 @@ public final class ConsumerIndex {
             return Result.WRONG;
         }
         Key key = find(buffer, start, end);
-        if (key == null) {
-            return UNKNOWN;
-        }
+        return key == null ? UNKNOWN : use(key, log);
+    }
+
+    /** Notes the key in the log. Returns its result if it is valid now. */
+    Result use(Key key, FilterContext.Log log) {
         log.apiKey(key.owner, key.id);
         if (isValid(key)) {
             return key.result;
@@ -297,11 +305,30 @@ public final class ConsumerIndex {
         } catch (DigestException impossible) {
             throw new IllegalStateException(impossible);
         }
-        int found = index.find(scratch.hash);
+        return byHash(scratch.hash);
+    }
+
+    /** The key of this consumer whose SHA-256, in hex, passes the test; valid or not. */
+    @Nullable
+    Key keyOf(String name, Predicate<String> sha256) {
+        Consumer owner = stored.find(name)
+                .or(() -> Optional.ofNullable(byName.get(name)).map(Compiled::consumer))
+                .orElse(null);
+        for (Consumer.ApiKey candidate : owner == null ? List.<Consumer.ApiKey>of() : owner.apiKeys()) {
+            if (sha256.test(candidate.sha256())) {
+                Key key = byHash(HexFormat.of().parseHex(candidate.sha256()));
+                return key != null && key.owner.name().equals(name) ? key : null;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Key byHash(byte[] hash) {
+        int found = index.find(hash);
         if (!stored.inUse()) {
             return found == ApiKeyIndex.NOT_FOUND ? null : keys[found];
         }
-        return found != ApiKeyIndex.NOT_FOUND && !isReplaced(found) ? keys[found] : recent.find(scratch.hash);
+        return found != ApiKeyIndex.NOT_FOUND && !isReplaced(found) ? keys[found] : recent.find(hash);
     }
 
     private boolean isReplaced(int configured) {

@@ -118,11 +118,16 @@ final class FailedLoginLimiter {
      * taker} is called once on the exchange's loop after this returns.
      */
     long charge(FilterContext exchange, FailedLogin guess, ChargeCallback taker) {
+        return charge(exchange, guess, exchange.head().buffer(), taker);
+    }
+
+    /** The same for a credential that is in another buffer than the head's. */
+    long charge(FilterContext exchange, FailedLogin guess, byte[] buffer, ChargeCallback taker) {
         if (limiters.length == 0) {
             return 0;
         }
         byte[] address = exchange.head().clientAddress();
-        FailureKey print = prints.of(address, guess, exchange.head().buffer());
+        FailureKey print = prints.of(address, guess, buffer);
         if (seen.getIfPresent(print) != null) {
             return 0;
         }

@@ -2,6 +2,7 @@ package io.weir.node.auth;
 
 import io.weir.config.model.Credential;
 import io.weir.node.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.auth.token.OwnIssuer;
 import io.weir.node.auth.token.TokenValidator;
 import io.weir.node.auth.token.VerifiedToken;
 import io.weir.policy.api.DenialReason;
@@ -12,6 +13,9 @@ import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.RequestHead;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Authenticates bearer tokens (RFC 6750). A cached token costs one hash and two lookups, without allocation; a new one
@@ -26,13 +30,17 @@ final class TokenAuthenticator implements Authenticator {
     private final TokenValidator judge;
     private final TokenIdentities identities;
     private final Revocations revocations;
+    private final ConsumerIndex consumers;
+    private final Map<String, OwnIssuer> ownIssuers;
 
     private TokenAuthenticator(
-            CredentialLocation location, TokenValidator judge, TokenIdentities identities, Revocations revocations) {
+            CredentialLocation location, TokenValidator judge, TokenIdentities identities, AuthenticatorContext parts) {
         this.location = location;
         this.judge = judge;
         this.identities = identities;
-        this.revocations = revocations;
+        revocations = parts.ports().revocations();
+        consumers = parts.consumers();
+        ownIssuers = parts.issuers();
     }
 
     /** For signed tokens (RFC 7519): a new one is verified on a worker. */
@@ -40,10 +48,10 @@ final class TokenAuthenticator implements Authenticator {
         Revocations revocations = parts.ports().revocations();
         return new TokenAuthenticator(
                 CredentialLocation.ofToken(jwt.from(), parts.stripping()),
-                parts.ports().providers().validator(jwt),
+                parts.ports().providers().validator(jwt, parts.issuers()),
                 new TokenIdentities(
                         parts.consumers(), revocations, claims -> Claims.text(claims, "iss"), jwt.mapping(), JWT),
-                revocations);
+                parts);
     }
 
     /** For tokens validated by introspection (RFC 7662). */
@@ -54,7 +62,7 @@ final class TokenAuthenticator implements Authenticator {
                 CredentialLocation.ofToken(policy.from(), parts.stripping()),
                 parts.ports().providers().validator(policy),
                 new TokenIdentities(parts.consumers(), revocations, claims -> issuer, policy.mapping(), INTROSPECTION),
-                revocations);
+                parts);
     }
 
     @Override
@@ -72,14 +80,14 @@ final class TokenAuthenticator implements Authenticator {
         byte[] hash = Sha256.scratch(buffer, start, end);
         VerifiedToken known = judge.cached(hash);
         if (known != null) {
-            return result(known);
+            return result(known, exchange);
         }
         TokenValidator.Outcome outcome = judge.verifyFor(
                 exchange,
                 hash.clone(),
                 Arrays.copyOfRange(buffer, start, end),
-                decided -> later.onResult(result(decided)));
-        return outcome == null ? Result.PENDING : result(outcome);
+                decided -> later.onResult(result(decided, exchange)));
+        return outcome == null ? Result.PENDING : result(outcome, exchange);
     }
 
     /** Skips verification. */
@@ -119,27 +127,60 @@ final class TokenAuthenticator implements Authenticator {
         return wrong ? "Bearer realm=\"weir\", error=\"invalid_token\"" : "Bearer realm=\"weir\"";
     }
 
-    private Result result(TokenValidator.Outcome outcome) {
+    private Result result(TokenValidator.Outcome outcome, FilterContext exchange) {
         if (outcome instanceof TokenValidator.Outcome.Good good) {
-            return result(good.token());
+            return result(good.token(), exchange);
         }
         return outcome instanceof TokenValidator.Outcome.Bad bad
                 ? Result.InvalidCredential.because(bad.reason())
                 : Result.UNAVAILABLE;
     }
 
-    /** Cached until the configuration or the revocation list changes. */
-    private Result result(VerifiedToken token) {
+    /** Cached until the configuration, a stored consumer or the revocation list changes. */
+    private Result result(VerifiedToken token, FilterContext exchange) {
         long version = revocations.version();
         Object concluded = token.cachedResult(this, version, NOTHING);
-        if (concluded instanceof Result known) {
-            return known;
+        if (concluded == NOTHING) {
+            OwnIssuer own = ownIssuers.get(Claims.text(token.claims(), "iss"));
+            if (own != null && own.publicKeys().isEmpty()) {
+                return Result.UNAVAILABLE;
+            }
+            concluded = own == null ? ofOtherIssuer(token) : ofOwnIssuer(token, own);
+            token.cacheResult(this, version, concluded);
         }
+        if (concluded instanceof ForKey bound) {
+            Result ofKey = consumers.use(bound.key, exchange.log());
+            return ofKey instanceof Result.ValidCredential ? bound.result : ofKey;
+        }
+        return (Result) concluded;
+    }
+
+    private Result ofOtherIssuer(VerifiedToken token) {
         Identity identity = identities.of(token.claims());
-        Result result = identity == null
+        return identity == null
                 ? Result.InvalidCredential.because(identities.denial(token.claims()))
                 : new Result.ValidCredential(identity.limitedTo(CredentialLifetime.ENDLESS.until(token.endMillis())));
-        token.cacheResult(this, version, result);
-        return result;
     }
+
+    /** Such a token stands for an API key. It has the key's consumer, ends with the key, and loses the scopes that the key loses. */
+    private Object ofOwnIssuer(VerifiedToken token, OwnIssuer issuer) {
+        Map<String, Object> claims = token.claims();
+        ConsumerIndex.Key key = consumers.keyOf(Claims.text(claims, "sub"), issuer.issuedFor(claims));
+        if (key == null || identities.isRevoked(claims)) {
+            return Result.InvalidCredential.because(DenialReason.REVOKED);
+        }
+        Identity owner = key.identity();
+        Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, "scope"));
+        scopes.retainAll(owner.scopes());
+        CredentialLifetime lifetime = owner.lifetime()
+                .and(revocations.lifetime(Revocations.Kind.TOKEN, Claims.text(claims, "jti")))
+                .until(token.endMillis());
+        return new ForKey(
+                key,
+                new Result.ValidCredential(
+                        new Identity(owner.consumer(), JWT, scopes, claims, owner.requestLines(), lifetime)));
+    }
+
+    /** A result that holds while the key is valid. */
+    private record ForKey(ConsumerIndex.Key key, Result result) {}
 }

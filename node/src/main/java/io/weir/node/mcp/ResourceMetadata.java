@@ -85,19 +85,7 @@ final class ResourceMetadata implements Filter {
 
     /** The requests for the document: those from where the route can be reached, whatever headers and methods it requires. */
     Match beside(Match route) {
-        Match.Extras extras = route.extras();
-        return new Match(
-                route.hosts(),
-                documentPath(resource.map(URI::getRawPath).orElse(route.path())),
-                List.of(),
-                List.of(),
-                List.of(),
-                route.listeners(),
-                List.of(),
-                Optional.empty(),
-                route.priority(),
-                new Match.Extras(
-                        0, false, extras.sites(), extras.addresses(), extras.scheme(), Optional.empty(), List.of()));
+        return route.beside(documentPath(resource.map(URI::getRawPath).orElse(route.path())));
     }
 
     /** RFC 9728 §3.1. */

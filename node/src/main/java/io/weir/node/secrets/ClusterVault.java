@@ -8,12 +8,14 @@ import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -109,13 +111,30 @@ public final class ClusterVault implements Vault {
 
     @Override
     public CompletionStage<WriteQuorum> put(RecordId id, byte[] content) {
+        checkRoom(id, content);
+        return write(id, sealed(id, content));
+    }
+
+    @Override
+    public CompletionStage<Boolean> replace(RecordId id, Optional<byte[]> before, byte[] content) {
+        checkRoom(id, content);
+        Kept kept = records.get(id);
+        if (kept == null ? before.isPresent() : before.isEmpty() || !Arrays.equals(kept.content(), before.get())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Command command = new Command(
+                List.of(Change.put(SET, id.toString(), kept == null ? "" : kept.encrypted())),
+                List.of(Change.put(SET, id.toString(), sealed(id, content))));
+        return log.write(command, ClusterLog.TIMEOUT).thenApply(Optional::isPresent);
+    }
+
+    private void checkRoom(RecordId id, byte[] content) {
         if (content.length > MAX_BYTES) {
             throw new IllegalArgumentException("it has more than " + MAX_BYTES + " bytes");
         }
         if (get(id).isEmpty() && records.size() >= MAX_RECORDS) {
             throw new IllegalArgumentException("the cluster keeps " + MAX_RECORDS + " records already");
         }
-        return write(id, sealed(id, content));
     }
 
     @Override

@@ -66,5 +66,12 @@ public interface Vault {
      */
     CompletionStage<WriteQuorum> put(RecordId id, byte[] content);
 
+    /**
+     * As {@link #put}, if the record is still as {@link #get} returned it. Completes with whether it was.
+     *
+     * @param before empty if there must be no such record
+     */
+    CompletionStage<Boolean> replace(RecordId id, Optional<byte[]> before, byte[] content);
+
     CompletionStage<WriteQuorum> remove(RecordId id);
 }

@@ -106,6 +106,9 @@ final class ReferencePages {
     }
 
     private static Entry entry(String path) throws IOException {
+        if (path.startsWith("routes.token-endpoint.")) {
+            return new Entry(DOCS.resolve("token-endpoint.md"), path.substring("routes.token-endpoint.".length()));
+        }
         if (path.startsWith("routes.files")) {
             return new Entry(DOCS.resolve("static-files.md"), path.substring("routes.".length()));
         }

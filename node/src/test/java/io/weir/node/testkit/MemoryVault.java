@@ -3,6 +3,7 @@ package io.weir.node.testkit;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Vault;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +81,13 @@ public final class MemoryVault implements Vault {
             return CompletableFuture.failedFuture(new NotReplicatedException(id.toString(), "silence"));
         }
         return CompletableFuture.completedFuture(WriteQuorum.EVERY_NODE);
+    }
+
+    @Override
+    public synchronized CompletionStage<Boolean> replace(RecordId id, Optional<byte[]> before, byte[] content) {
+        return Arrays.equals(records.get(id), before.orElse(null))
+                ? put(id, content).thenApply(stored -> true)
+                : CompletableFuture.completedFuture(false);
     }
 
     @Override

@@ -71,7 +71,7 @@ public final class IdentityProviders {
     private record Source(List<String> issuers, TokenKeys keys, String contentHash) {}
 
     /** Other keys need another validator, which has no tokens cached. */
-    private record Validated(Credential credential, @Nullable KeySource source) {}
+    private record Validated(Credential credential, @Nullable Object source) {}
 
     /** @param workers where signatures are checked and files read; may block */
     public IdentityProviders(HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends) {
@@ -102,20 +102,31 @@ public final class IdentityProviders {
      * @throws StagingException when a secret that is referred to cannot be read here
      */
     public TokenValidator validator(Credential.Jwt jwt) {
-        if (jwt.issuers().size() > 1
-                && jwt.keys() instanceof TokenKeys.Discovered keys
-                && keys.document().isEmpty()) {
+        return validator(jwt, Map.of());
+    }
+
+    /** @param own the token endpoints of the configuration by their issuers, whose keys need no discovery */
+    public TokenValidator validator(Credential.Jwt jwt, Map<String, OwnIssuer> own) {
+        boolean byIssuer = jwt.keys() instanceof TokenKeys.Discovered keys
+                && keys.document().isEmpty();
+        if (byIssuer && jwt.issuers().size() > 1) {
             return new SeveralIssuers(
                     jwt.issuers(),
                     jwt.issuers().stream()
-                            .map(issuer -> validator(jwt.of(issuer)))
+                            .map(issuer -> validator(jwt.of(issuer), own))
                             .toList());
+        }
+        OwnIssuer local = byIssuer ? own.get(jwt.issuers().get(0)) : null;
+        if (local != null) {
+            return validators.get(new Validated(jwt, local), any -> verifier(jwt, new OwnIssuerKeys(local, clock)));
         }
         KeySource source = source(jwt.issuers(), jwt.keys());
         source.keys();
-        return validators.get(
-                new Validated(jwt, source),
-                any -> new JwtVerifier(source, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock));
+        return validators.get(new Validated(jwt, source), any -> verifier(jwt, source));
+    }
+
+    private JwtVerifier verifier(Credential.Jwt jwt, IssuerKeys keys) {
+        return new JwtVerifier(keys, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock);
     }
 
     /**

@@ -1,0 +1,88 @@
+package io.weir.node.issuer;
+
+import io.weir.config.model.Policy;
+import io.weir.config.model.TokenIssuer;
+import io.weir.config.parse.AuthenticateReader;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.ServerUrls;
+import io.weir.config.parse.Units;
+import io.weir.config.parse.ValueParsers;
+import io.weir.node.issuer.decide.KeyRing;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of {@code token-endpoint}.
+ *
+ * @param audience not empty
+ * @param lifetime of tokens
+ * @param keyRotation how long each key signs
+ */
+public record TokenEndpoint(
+        String name,
+        String issuer,
+        List<String> audience,
+        Duration lifetime,
+        Duration keyRotation,
+        String keySet,
+        Optional<Policy.FailedLoginLimit> failureLimit)
+        implements Policy, TokenIssuer {
+    private static final String ISSUER = "the public URL of the issuer, such as https://api.example.com/oauth: "
+            + ServerUrls.SECURE + ", with letters, digits and -._~ in its path";
+    private static final String AUDIENCE = "the aud of the tokens, a string or a list of strings";
+
+    static TokenEndpoint read(String name, MappingReader fields) {
+        String issuer = fields.required("issuer", TokenEndpoint::issuer, ISSUER, "https://localhost");
+        List<String> audience = fields.oneOrMore("audience", AUDIENCE, ValueParsers::nonEmptyHeaderValue);
+        if (fields.isEmptyList("audience")) {
+            fields.mistake("audience", "is empty", AUDIENCE);
+        }
+        Duration lifetime = duration(fields, "lifetime", Duration.ofSeconds(10), Duration.ofHours(24))
+                .orElse(Duration.ofMinutes(15));
+        Duration rotation = duration(fields, "key-rotation", Duration.ofMinutes(1), Duration.ofDays(365))
+                .orElse(Duration.ofDays(30));
+        if (rotation.compareTo(lifetime) < 0) {
+            fields.mistake("key-rotation", "is shorter than lifetime", "at least " + Units.duration(lifetime));
+        }
+        TokenEndpoint endpoint = new TokenEndpoint(
+                name,
+                issuer,
+                audience.isEmpty() ? List.of(issuer) : List.copyOf(audience),
+                lifetime,
+                rotation,
+                fields.value("key-set", ValueParsers::name, ValueParsers.NAME).orElse("default"),
+                AuthenticateReader.failureLimit(fields));
+        fields.end();
+        return endpoint;
+    }
+
+    /** Its path becomes part of the paths of routes. */
+    private static Optional<String> issuer(String text) {
+        return ServerUrls.secure(text)
+                .filter(url -> url.getRawPath().matches("(/(?!\\.\\.?(/|$))[\\w.~-]+){0,20}/?"))
+                .map(url -> text);
+    }
+
+    private static Optional<Duration> duration(MappingReader fields, String field, Duration min, Duration max) {
+        return fields.value(
+                field,
+                text -> Units.duration(text).filter(value -> value.compareTo(min) >= 0 && value.compareTo(max) <= 0),
+                "a duration from " + Units.duration(min) + " to " + Units.duration(max));
+    }
+
+    KeyRing.Terms terms() {
+        return new KeyRing.Terms(lifetime.toSeconds(), keyRotation.toSeconds());
+    }
+
+    /** That of the issuer, without a slash at its end. */
+    String path() {
+        return URI.create(issuer).getRawPath().replaceFirst("/$", "");
+    }
+
+    /** The URL of a path on the issuer's host. */
+    String url(String path) {
+        return URI.create(issuer).resolve(path).toString();
+    }
+}
