@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -157,10 +158,10 @@ public final class SigningKeys implements OwnIssuer {
 
     /** Joins the update that is in progress, if there is one. */
     private CompletableFuture<Void> update(Terms terms) {
-        CompletableFuture<Void> last = update.get();
+        CompletableFuture<Void> last = Objects.requireNonNull(update.get());
         CompletableFuture<Void> next = new CompletableFuture<>();
         if (!last.isDone() || !update.compareAndSet(last, next)) {
-            return update.get();
+            return Objects.requireNonNull(update.get());
         }
         fetch().thenComposeAsync(before -> write(before, terms), store.workers)
                 .thenCompose(written -> fetch())

@@ -65,7 +65,7 @@ final class OwnIssuerKeys implements IssuerKeys {
         if (!issuer.publicKeys().isEmpty()) {
             return false;
         }
-        Search last = search.get();
+        Search last = Objects.requireNonNull(search.get());
         if (last.done.isDone()) {
             Search next = new Search(clock.nanos(), new CompletableFuture<>());
             if (next.beganNanos - last.beganNanos < SEARCH_PAUSE_NANOS) {
@@ -75,7 +75,7 @@ final class OwnIssuerKeys implements IssuerKeys {
                 begin(next);
             }
         }
-        search.get().done.thenRun(() -> loop.execute(then));
+        Objects.requireNonNull(search.get()).done.thenRun(() -> loop.execute(then));
         return true;
     }
 
