@@ -263,8 +263,11 @@ public final class DataPlane implements EndpointObservations, Probes {
         listeners.close();
         traffic.forEach(one -> one.loop().events().execute(() -> one.drain(tunnelGrace.toNanos())));
         CompletableFuture<Void> done = new CompletableFuture<>();
-        awaitIdle(LoopExchanges::connections, System.nanoTime() + grace.toNanos(), done);
-        return done;
+        awaitIdle(LoopExchanges::unfinished, System.nanoTime() + grace.toNanos(), done);
+        // Requests that were cut off still have to be settled and counted.
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        done.thenRun(() -> awaitIdle(LoopExchanges::requests, System.nanoTime() + CLOSING_NANOS, ended));
+        return ended;
     }
 
     private void awaitIdle(ToIntFunction<LoopExchanges> count, long deadline, CompletableFuture<Void> done) {

@@ -10,6 +10,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ class DiscardingClientStream extends TimerEntry implements ClientStream {
     private final byte[] viaLine;
     private final boolean framesBodies;
     private @Nullable Exchange exchange;
+    private @Nullable Set<ClientStream> running;
 
     /** @param like supplies the listener, address and allocator */
     DiscardingClientStream(ClientStream like) {
@@ -42,10 +44,16 @@ class DiscardingClientStream extends TimerEntry implements ClientStream {
         this.framesBodies = framesBodies;
     }
 
-    /** Replaces a disconnected client. */
-    DiscardingClientStream(Exchange exchange, ClientStream gone) {
+    /**
+     * Replaces a disconnected client.
+     *
+     * @param running has this stream until its exchange ends
+     */
+    DiscardingClientStream(Exchange exchange, ClientStream gone, Set<ClientStream> running) {
         this(gone);
         this.exchange = exchange;
+        this.running = running;
+        running.add(this);
     }
 
     void serve(Exchange begun) {
@@ -57,6 +65,9 @@ class DiscardingClientStream extends TimerEntry implements ClientStream {
         exchange = null;
         if (known != null) {
             known.loop.timer().remove(this);
+        }
+        if (running != null) {
+            running.remove(this);
         }
     }
 

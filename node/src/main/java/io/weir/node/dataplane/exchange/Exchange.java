@@ -784,8 +784,10 @@ public final class Exchange {
         Phase at = phase;
         if ((at == Phase.FORWARD || at == Phase.RESPOND)
                 && (isNeededByOthers() || response.isMeteredWithoutClient())
-                && body.ended()) {
-            client = new DiscardingClientStream(this, client());
+                && body.ended()
+                && forwarding.isReceiving()
+                && !traffic.isAborted()) {
+            client = new DiscardingClientStream(this, client(), traffic.abandoned);
             forwarding.onClientWritable();
             return;
         }

@@ -493,6 +493,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         upload.read(in, connection);
     }
 
+    /** False if the gateway has cut the response off, or if no upstream sends one. */
+    boolean isReceiving() {
+        return connection != null || translated != null;
+    }
+
     boolean isBackendWritable() {
         UpstreamStream taken = connection;
         return taken != null && taken.isWritable();

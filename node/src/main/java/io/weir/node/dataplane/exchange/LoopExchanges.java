@@ -48,6 +48,10 @@ public final class LoopExchanges {
     private final UpstreamPools pools;
     private final AcmeChallengeResponder challenges;
     private final Set<OpenConnection> connections = new HashSet<>();
+
+    /** Of the exchanges that go on although their client has left. */
+    final Set<ClientStream> abandoned = new HashSet<>();
+
     private final ArrayDeque<Exchange> spare = new ArrayDeque<>();
     private final Map<String, UpstreamState> upstreamStatesByName = new HashMap<>();
     private @Nullable UpstreamState[] upstreamStates = new UpstreamState[0];
@@ -66,6 +70,7 @@ public final class LoopExchanges {
     private final AtomicBoolean used = new AtomicBoolean();
 
     private boolean draining;
+    private boolean aborted;
     private long drainStartNanos;
     private long graceNanos;
     private final LogThrottle warnings = new LogThrottle();
@@ -231,6 +236,15 @@ public final class LoopExchanges {
         loop.recorder().connectionClosed();
     }
 
+    boolean isAborted() {
+        return aborted;
+    }
+
+    /** What a drain waits for. */
+    public int unfinished() {
+        return connections() + abandoned.size();
+    }
+
     /** Whether connections are to be closed as soon as nothing is in flight on them. */
     public boolean draining() {
         return draining;
@@ -251,6 +265,8 @@ public final class LoopExchanges {
 
     /** Closes all connections now. */
     public void abort() {
+        aborted = true;
+        List.copyOf(abandoned).forEach(ClientStream::abort);
         new ArrayList<>(connections).forEach(OpenConnection::abort);
         pools.closeIdle();
     }
