@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reserves the most that a request can cost before it is forwarded. Its {@link Bill} settles that afterwards. */
 final class BudgetFilter implements Filter {
-    private static final Problem EXCEEDED = Problem.of(429, "budget-exceeded", "The budget is used up");
+    private static final Problem EXCEEDED = Problem.of(429, "budget-exceeded", "The budget does not cover the request");
     private static final Problem RESERVED = Problem.of(429, "budget-reserved", "The rest of the budget is reserved");
     private static final Problem NO_PRICE = Problem.of(403, "no-price", "The request has no price");
     private static final Problem UNBOUNDED = Problem.of(400, "unbounded-cost", "The cost of the request has no bound");
@@ -203,7 +203,7 @@ final class BudgetFilter implements Filter {
     private Outcome reject(CoreContext exchange, long amount, long ceiling, ClusterState.Sum sum, Instant end) {
         long left = Math.max(0, ceiling + sum.added() - sum.settled());
         String detail = "The request can cost " + Money.text(amount) + ", and " + Money.text(left)
-                + " are left of the budget " + policy.name();
+                + " are unspent in the budget " + policy.name();
         if (amount <= left) {
             exchange.response().addHeader("Retry-After", "1");
             return deny(

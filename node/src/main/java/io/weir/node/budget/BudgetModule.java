@@ -10,6 +10,7 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.NodeModule;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.models.ModelErrors;
+import io.weir.node.models.ModelsPolicy;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
@@ -49,6 +50,19 @@ public final class BudgetModule implements NodeModule {
                     "the budget \"" + policy.name() + "\" has no prices",
                     "prices or tools in this budget, or in another of the route");
         }
+        // Otherwise this would only show when the first provider fails.
+        route.policies().stream()
+                .filter(other ->
+                        other instanceof ModelsPolicy && !policy.prices().isEmpty())
+                .flatMap(other -> ((ModelsPolicy) other).routes().values().values().stream())
+                .flatMap(List::stream)
+                .flatMap(provider -> provider.model().stream())
+                .filter(model -> policy.prices().find(model) == null)
+                .distinct()
+                .sorted()
+                .forEach(model -> route.mistake(
+                        "the budget \"" + policy.name() + "\" has no price for the model " + model,
+                        "a price for each model of a provider"));
     }
 
     /** The policy itself if it has prices, or else the first budget of the route that has some. */

@@ -5,6 +5,7 @@ import io.weir.node.models.ModelRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The most that a request can cost. Pure. It rests on lists of what is known to be harmless, because providers keep adding fields.
@@ -24,13 +25,14 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded) {
             logprobs messages metadata min_p model n best_of output_config output_format parallel_tool_calls presence_penalty
             prompt_cache_key prompt_cache_options prompt_cache_retention reasoning reasoning_effort repetition_penalty response_format
             safety_identifier seed stop stop_sequences store stream stream_options suffix system temperature text thinking tool_choice
+            client_metadata context_management max_tool_calls
             tools top_k top_logprobs top_p truncation user verbosity""");
 
     /** Fields that are plain with these values. */
     private static final Set<String> PLAIN_VALUES = words(
             """
             background=false modalities=text speed=standard inference_geo=global service_tier=auto service_tier=default
-            service_tier=flex service_tier=standard_only""");
+            service_tier=flex service_tier=standard_only thread=create""");
 
     private static final Set<String> TOOL_FIELDS =
             words("tools functions response_format output_config output_format text");
@@ -38,16 +40,23 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded) {
     private static final Set<String> PLAIN_PARTS = words(
             """
             text input_text output_text refusal message function_call function_call_output custom_tool_call custom_tool_call_output
-            tool_use tool_result thinking redacted_thinking search_result""");
+            tool_use tool_result thinking redacted_thinking search_result apply_patch_call apply_patch_call_output
+            local_shell_call local_shell_call_output""");
 
     /** Input whose tokens are not in the body, but within the model's context. */
     private static final Set<String> HIDDEN_INPUT = words(
             """
             image image_url input_image images file file_url input_file document reasoning item_reference previous_response_id
-            conversation""");
+            conversation thread""");
 
-    /** Those that the client runs. */
-    private static final Set<String> PLAIN_TOOLS = words("function custom");
+    private static final Pattern PLAIN_TOOLS =
+            Pattern.compile("function|custom|namespace|clear_(thinking|tool_uses)_\\d+");
+
+    /** The client runs these too, but the provider adds their description. */
+    private static final Pattern DESCRIBED_TOOLS =
+            Pattern.compile("apply_patch|local_shell|(bash|text_editor|memory)_\\d+");
+
+    private static final int DESCRIPTION_TOKENS = 2048;
 
     private static Set<String> words(String text) {
         return Set.of(text.split("\\s+"));
@@ -69,11 +78,22 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded) {
         }
         request.parts().stream().filter(part -> !PLAIN_PARTS.contains(part)).forEach(unbounded::add);
         // A token has at least one byte.
-        long input = (long) sent.bytes().length + TEMPLATE_TOKENS + (hasTools ? TOOL_TOKENS : 0);
+        long input = (long) sent.bytes().length
+                + TEMPLATE_TOKENS
+                + (hasTools ? TOOL_TOKENS : 0)
+                + DESCRIPTION_TOKENS
+                        * request.tools().stream()
+                                .filter(DESCRIBED_TOOLS.asMatchPredicate())
+                                .count();
         if (price.maxInput() > 0 && api != ModelApi.EMBEDDINGS) {
             input = unbounded.removeIf(HIDDEN_INPUT::contains) ? price.maxInput() : Math.min(input, price.maxInput());
         }
-        request.tools().stream().filter(tool -> !PLAIN_TOOLS.contains(tool)).forEach(unbounded::add);
+        request.tools().stream()
+                .filter(PLAIN_TOOLS
+                        .asMatchPredicate()
+                        .or(DESCRIBED_TOOLS.asMatchPredicate())
+                        .negate())
+                .forEach(unbounded::add);
         long choices = Math.max(1, Math.max(request.positiveNumber("n"), request.positiveNumber("best_of")));
         return new CostBound(request, price.atMost(api, input, choices * outputLimit(api, request)), unbounded);
     }

@@ -34,16 +34,20 @@ public final class ModelRequest {
     private static final int MAX_KINDS = 100;
 
     /** The members that hold messages, their parts, or tools. Others, such as a tool's schema, may have any {@code type}. */
-    private static final Set<String> LISTS = Set.of("messages", "input", "system", "instructions", "tools");
+    private static final Set<String> LISTS =
+            Set.of("messages", "input", "system", "instructions", "tools", "context_management");
 
-    private static final Set<String> PARTS = Set.of("content", "output");
+    private static final Set<String> PARTS = Set.of("content", "output", "edits", "tools");
+
+    /** Objects, with the one member that matters. */
+    private static final Map<String, String> SWITCHES = Map.of("stream_options", "include_usage", "thread", "type");
 
     private final byte[] bytes;
     private final Map<String, Member> members;
     private final Set<String> parts;
     private final Set<String> tools;
 
-    /** @param text of a short scalar; of {@code stream_options}, its {@code include_usage}; of {@code modalities}, {@code text} if that is all */
+    /** @param text of a short scalar; of an object among {@link #SWITCHES}, that member; of {@code modalities}, {@code text} if that is all */
     private record Member(int start, int end, JsonToken token, String text) {}
 
     /** The body is no such request. The message is for the client. */
@@ -97,11 +101,11 @@ public final class ModelRequest {
         if (token.isScalarValue()) {
             text = parser.getTextLength() <= MAX_SCALAR ? parser.getText() : "";
         } else if (LISTS.contains(name)) {
-            readItems(parser, name.equals("tools") ? tools : parts);
-        } else if (name.equals("stream_options") && token == JsonToken.START_OBJECT) {
+            readItems(parser, name.equals("tools") || name.equals("context_management") ? tools : parts);
+        } else if (SWITCHES.containsKey(name) && token == JsonToken.START_OBJECT) {
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                boolean usage = parser.currentName().equals("include_usage");
-                text = parser.nextToken() == JsonToken.VALUE_TRUE && usage ? "true" : text;
+                boolean wanted = parser.currentName().equals(SWITCHES.get(name));
+                text = parser.nextToken().isScalarValue() && wanted ? parser.getText() : text;
                 parser.skipChildren();
             }
         } else if (name.equals("modalities") && token == JsonToken.START_ARRAY) {
@@ -131,7 +135,8 @@ public final class ModelRequest {
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName().toLowerCase(Locale.ROOT);
             boolean present = parser.nextToken() != JsonToken.VALUE_NULL;
-            known |= present && (name.equals("type") || name.equals("role") || name.equals("name"));
+            known |= present
+                    && (name.equals("type") || name.equals("role") || name.equals("name") || name.equals("edits"));
             if (present && name.equals("type")) {
                 note(kinds, parser.getText());
             } else if (present && (name.equals("audio") || name.equals("images") || name.endsWith("_url"))) {
@@ -202,7 +207,7 @@ public final class ModelRequest {
         return Collections.unmodifiableSet(parts);
     }
 
-    /** The types of the tools. */
+    /** The types of the tools, and of the edits of the context. */
     public Set<String> tools() {
         return Collections.unmodifiableSet(tools);
     }

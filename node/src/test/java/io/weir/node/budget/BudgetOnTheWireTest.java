@@ -16,6 +16,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.LocalState;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -169,6 +170,41 @@ class BudgetOnTheWireTest {
         }
     }
 
+    /** Sends the start of a stream, and then waits for the future. */
+    private static TestBackend stalling(CompletableFuture<Void> until) {
+        return TestBackend.playing(connection -> {
+            connection.request();
+            connection.write(
+                    "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\na\r\ndata: {}\n\n\r\n");
+            until.join();
+            connection.reset();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void aStreamThatTheProviderOrAStopCutsCountsInFull(boolean clientLeaves, boolean stops) {
+        CompletableFuture<Void> cut = new CompletableFuture<>();
+        try (TestBackend backend = stalling(cut);
+                TestGateway gateway = gateway(backend, "own");
+                WireClient client = gateway.client()) {
+            send(client, CHAT, ASK).head();
+            if (clientLeaves) {
+                client.reset();
+                Await.until(() -> "the client is gone", () -> gateway.connections() == 0);
+            }
+            if (stops) {
+                gateway.plane().drain(Duration.ZERO).toCompletableFuture().join();
+            } else {
+                cut.complete(null);
+            }
+
+            awaitCharged(RESERVED);
+            Await.until(() -> "the request is logged", () -> gateway.ended().size() == 1);
+            cut.complete(null);
+        }
+    }
+
     @Test
     void aLostResponseCountsInFullAndIsNotRetried() {
         try (TestBackend backend = TestBackend.playing(connection -> {
@@ -197,7 +233,7 @@ class BudgetOnTheWireTest {
             assertThat(denied.body())
                     .contains(
                             "\"code\":\"insufficient_quota\"",
-                            "can cost 0.001198, and 0.00096 are left of the budget team until");
+                            "can cost 0.001198, and 0.00096 are unspent in the budget team until");
             assertThat(post(gateway, "/v1/messages", ASK).body()).contains("\"type\":\"error\"", "billing_error");
             awaitCharged(1040);
         }
@@ -251,7 +287,7 @@ class BudgetOnTheWireTest {
             };
 
             assertThat(call.apply("search")).isEqualTo("{}");
-            assertThat(call.apply("search")).contains("jsonrpc", "The budget is used up");
+            assertThat(call.apply("search")).contains("jsonrpc", "The budget does not cover");
             assertThat(call.apply("free-1")).isEqualTo("{}");
             assertThat(call.apply("other")).contains("no price for this tool");
             awaitCharged(600_000);
@@ -320,6 +356,7 @@ class BudgetOnTheWireTest {
             balance: 0.01,   | balance: 1, per: day, | cannot be combined with amount, per and zone
             cached-input     | cached                | cached-input
             own, providers   | team                  | the budget "team" has no prices
+            model: m-dear,   | model: dear,          | no price for the model dear
             upstream: b      | upstream: c           | "c"
             to: a,           | to: a, request-headers: { set: { A: { from: "env:KEY" } } }, | secret headers to all its providers
             """)

@@ -67,6 +67,10 @@ class CostBoundTest {
             RESPONSES | 'previous_response_id':'r'                                                                 | previous_response_id |
             RESPONSES | 'input':[{'id':'msg_1'}]                                                                   | item_reference       |
             RESPONSES | 'tools':[{'type':'web_search'}],'background':false                                         | web_search           | web_search
+            RESPONSES | 'tools':[{'type':'apply_patch'},{'type':'namespace','tools':[{'type':'mcp'}]}]             | mcp                  | mcp
+            MESSAGES  | 'thread':{'type':'create'},'tools':[{'type':'bash_20250124','name':'bash'}]                |                      |
+            MESSAGES  | 'thread':{'type':'continue','previous_message_id':'m'}                                     | thread               |
+            MESSAGES  | 'context_management':{'edits':[{'type':'clear_thinking_20251015'},{'type':'compact_1'}]}   | compact_1            | compact_1
             RESPONSES | 'max_tokens':1                                                                             | max_tokens           | max_tokens
             MESSAGES  | 'tools':[{'name':'t','input_schema':{'type':'object'}}]                                    |                      |
             MESSAGES  | 'messages':[{'role':'user','content':[{'type':'tool_result','content':[{'type':'image'}]}]}] | image              |

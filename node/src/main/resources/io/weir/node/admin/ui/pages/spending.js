@@ -9,7 +9,11 @@ const GROUPS = { consumer: 'Consumer', model: 'Model', 'consumer,model': 'Both' 
 const PERIODS = { month: 'This month', today: 'Today', week: 'Last 7 days', 'last-month': 'Last month' };
 const ROWS = 100;
 
-const money = (value) => Number(value).toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: value < 1 ? 6 : 2 });
+/** With the decimals that `scale` needs, so that the amounts of a column line up. */
+function money(value, scale = value) {
+  const digits = scale >= 100 || Number(scale) === 0 ? 2 : scale >= 1 ? 4 : 6;
+  return Number(value).toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits });
+}
 
 function range(period) {
   if (period === 'today') return { from: date(Date.now()) };
@@ -19,10 +23,10 @@ function range(period) {
 
 const Budgets = ({ budgets }) => html`<${Card} title="Budgets"><${Table} label="Budgets" rows=${budgets} columns=${[
   { title: 'Budget', cell: (one) => html`${one.policy}<small>${one.resetsAt ? `until ${format.time(one.resetsAt)}` : 'prepaid'}</small>` },
-  { title: 'Spent', cell: (one) => html`${money(one.spent)} of ${money(one.amount)}<small>${one.reserved > 0 && `${money(one.reserved)} reserved`}</small>` },
-  { title: 'Used', number: true, cell: (one) => html`<div class="row actions">
-    ${Number(one.left) === 0 && html`<${Badge} tone="critical">Exhausted<//>`}<${Meter} label="Used" value=${one.amount > 0 ? Math.min(1, one.spent / one.amount) : 1} />
-  </div>` },
+  { title: 'Spent', cell: (one) => html`${one.spent} of ${one.amount}<small>${one.reserved > 0 && `${one.reserved} reserved`}</small>` },
+  { title: 'Used', number: true, cell: (one) => (Number(one.amount) === 0 ? 'No balance' : html`<div class="row actions">
+    ${Number(one.left) === 0 && html`<${Badge} tone="critical">Exhausted<//>`}<${Meter} label="Used" value=${1 - one.left / one.amount} />
+  </div>`) },
 ]} /><//>`;
 
 function Breakdown({ report, by }) {
@@ -34,7 +38,7 @@ function Breakdown({ report, by }) {
   return html`
     <${Table} label="Spending" rows=${report.rows} empty="Nothing was spent in this period. Requests count on routes with a budget, and calls of MCP tools." columns=${[
       ...by.split(',').map(name),
-      { title: 'Cost', number: true, cell: (row) => money(row.cost) },
+      { title: 'Cost', number: true, cell: (row) => money(row.cost, report.total.cost) },
       count('Requests', 'requests'),
       count('Input tokens', 'inputTokens', true),
       count('Of these cached', 'cachedTokens', true),
