@@ -53,6 +53,36 @@ policies:
     rate-limit: { key: address, rate: 5/s, burst: 5 }
   - name: signed-in
     authenticate: { any-of: [{ api-key: { header: X-Api-Key } }, { api-key: { query: api-key } }] }
+  # The login of the portal. Backend b2 stands in for an identity provider, and accepts any name.
+  - name: login
+    authenticate:
+      any-of:
+        - oidc:
+            issuer: http://127.0.0.1:9102/demo-login
+            client-id: portal
+            client-secret: "file:client-secret"
+            scopes: [openid, email, profile]
+            claims: [email, name]
+            consumer: { by-name: false }
+            login: /portal/login
+            callback: /portal/callback
+            logout: /portal/logout
+            backchannel-logout: /portal/backchannel-logout
+  - name: no-customers
+    authorize: { not: { group: portal } }
+  - name: weather-api
+    validate:
+      openapi:
+        openapi: 3.0.3
+        info: { title: Weather, version: "1", description: The demo's backends respond with the request that they got. }
+        paths:
+          /weather/{city}:
+            get:
+              summary: Shows the forecast for a city
+              parameters:
+                - { name: city, in: path, required: true, schema: { type: string }, example: oslo }
+                - { name: days, in: query, description: How far ahead, schema: { type: integer, minimum: 1, maximum: 7 } }
+              responses: { "200": { description: The forecast } }
   - name: per-consumer
     rate-limit: { key: consumer, rate: 100/s, burst: 100 }
   # Prices are for a million tokens. Each response of the demo's model costs 0.01.
@@ -118,13 +148,29 @@ routes:
   # curl -H 'X-Api-Key: demo-key' ...
   - name: private
     match: { path: /private/** }
-    policies: [pages, careful, small, signed-in, per-consumer]
+    policies: [pages, careful, small, signed-in, no-customers, per-consumer]
     to: demo
 
   - name: model
     match: { path: /v1/chat/completions }
-    policies: [signed-in, five-cents]
+    policies: [signed-in, no-customers, five-cents]
     to: demo
+
+  # Customers sign up for the plans below, and call /weather with their own keys.
+  - name: portal
+    match: { path: /portal/** }
+    policies: [login]
+    portal: { name: Weather API, colour: "#0f766e", plans: [free, business] }
+
+  - name: weather
+    match: { path: /weather/** }
+    policies: [signed-in, weather-api]
+    to: demo
+
+  # A logout leads here.
+  - name: home
+    match: { path: { exact: / } }
+    redirect: { status: 302, location: /portal/ }
 
   - name: formats
     match: { path: /formats/** }
@@ -157,6 +203,15 @@ routes:
   - name: ping
     match: { path: /ping, methods: [GET, HEAD] }
     respond: { status: 200, body: "pong\n", content-type: text/plain; charset=utf-8 }
+
+plans:
+  - { name: free, description: To try it out, routes: [weather], quota: { requests: 10, per: month } }
+  - name: business
+    description: For production use
+    routes: [weather]
+    rate: 100/s
+    quota: { requests: 100000, per: month }
+    approval: true
 
 consumers:
   - name: demo

@@ -1,6 +1,8 @@
 package io.weir.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +26,9 @@ final class ConsumerCommands {
 
     /** Of {@code weir get consumers}, which sorts and aligns them in memory. */
     private static final int MAX_LISTED = 10_000;
+
+    private static final Table SIGN_UPS = new Table(
+            "consumer state name email VERIFIED=emailVerified plan requested SINCE=requestedAt | issuer subject");
 
     private ConsumerCommands() {}
 
@@ -54,6 +59,26 @@ final class ConsumerCommands {
                                 + "Exit status 1 if some must stay.",
                         ConsumerCommands::move,
                         Command.YES,
+                        Command.OUTPUT),
+                new Command(
+                        "sign-up list",
+                        "",
+                        "Lists the customers of portals who wait for the approval of a plan.",
+                        ConsumerCommands::signUps,
+                        new Option("--all", "all customers of portals"),
+                        Command.OUTPUT),
+                new Command(
+                        "sign-up approve",
+                        "CONSUMER PLAN",
+                        "Gives a customer the plan that they have requested.",
+                        call -> decide(call, "approve", call.fields()),
+                        Command.OUTPUT),
+                new Command(
+                        "sign-up reject",
+                        "CONSUMER PLAN",
+                        "Rejects a request for a plan. The customer keeps the current one.",
+                        call -> decide(call, "reject", call.fields("reason")),
+                        new Option("--reason TEXT", "the customer sees it"),
                         Command.OUTPUT),
                 new Command(
                         "consumer usage",
@@ -99,6 +124,27 @@ final class ConsumerCommands {
         JsonNode first = print(call, target, "rows", FIGURES, !call.format().equals("ndjson"));
         TrafficCommands.noteCrashes(call, first);
         return call.warn(first);
+    }
+
+    private static int signUps(Invocation call) {
+        ObjectNode report = Json.object();
+        ArrayNode all = report.putArray("signUps");
+        pages(
+                call.api(),
+                "/v1/sign-ups?limit=1000&all=" + call.option("all").isPresent(),
+                "signUps",
+                item -> all.add(item).size() < MAX_LISTED);
+        if (all.size() == MAX_LISTED) {
+            call.terminal()
+                    .note("These are the first " + MAX_LISTED + "; weir consumer export --group portal has all.");
+        }
+        return call.show(report, () -> SIGN_UPS.print(call, all));
+    }
+
+    private static int decide(Invocation call, String decision, ObjectNode fields) {
+        JsonNode result =
+                call.api().post(Api.path("sign-ups", call.operand(0), decision), fields.put("plan", call.operand(1)));
+        return call.show(result, () -> SIGN_UPS.print(call, List.of(result.path("signUp"))));
     }
 
     private static int move(Invocation call) {

@@ -28,6 +28,14 @@ public interface Policy {
         return List.of();
     }
 
+    /** The OpenAPI description of its routes, if it has one. */
+    default Optional<ApiDescription> apiDescription() {
+        return Optional.empty();
+    }
+
+    /** @param basePath the prefix of its paths; empty takes it from {@code servers} */
+    record ApiDescription(JsonSource source, Optional<String> basePath) {}
+
     /** Whether the reader has made this policy, from plans or from the target of a route. No written name begins so. */
     static boolean isImplied(String name) {
         return name.startsWith("@");

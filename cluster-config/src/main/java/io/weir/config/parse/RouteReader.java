@@ -375,7 +375,7 @@ final class RouteReader {
             }
             return forward.or(() -> redirect)
                     .or(() -> respond)
-                    .orElse(hasTarget ? new Action.Respond(404, "", TEXT) : new Action.Forward(List.of()));
+                    .orElse(hasTarget ? new Action.Respond(200, "", TEXT) : new Action.Forward(List.of()));
         }
 
         /** {@code to}: one upstream, or several by weight. */

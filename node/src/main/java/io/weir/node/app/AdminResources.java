@@ -30,6 +30,7 @@ import io.weir.node.errors.ErrorResource;
 import io.weir.node.explain.ExplainResource;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.UpstreamResource;
+import io.weir.node.portal.SignUpResource;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutResource;
 import io.weir.node.sessions.SessionResource;
@@ -106,6 +107,7 @@ public record AdminResources(
                 new ClusterResource(ports, health),
                 new VersionResource(config, traffic, usage, clock),
                 new ConsumerResource(system, consumers, config, blocking),
+                new SignUpResource(consumers, blocking),
                 new LoadResource(calls, recent, held),
                 new UpstreamResource(config, health),
                 new SessionResource(config, sessions),

@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.zip.CRC32;
 
 /** Makes API keys. By their prefix and checksum, a scanner tells a leaked key from other text. {@code weir key new} makes the same. */
-final class ApiKeys {
+public final class ApiKeys {
     private static final String LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
     /** 208 bits. */
@@ -16,7 +16,7 @@ final class ApiKeys {
 
     private ApiKeys() {}
 
-    static String next() {
+    public static String next() {
         StringBuilder key = new StringBuilder("weir_");
         RANDOM.ints(LENGTH, 0, LETTERS.length()).forEach(index -> key.append(LETTERS.charAt(index)));
         CRC32 checksum = new CRC32();

@@ -3,12 +3,14 @@ package io.weir.node.consumers;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.ConsumerJson;
+import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Position;
 import io.weir.node.support.ReplicationResult;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -120,6 +122,29 @@ public final class ConsumerStore {
 
     public StoredConsumers consumers() {
         return consumers;
+    }
+
+    /** @param missing nodes that have not confirmed it; they catch up later */
+    public record Updated(Consumer consumer, List<String> missing) {}
+
+    /**
+     * Creates or changes one consumer, and checks the result as the admin API does.
+     *
+     * @param edit gets the stored one, and keeps its name. It runs again if another node was first, and may throw
+     */
+    public CompletionStage<Updated> update(String name, Function<Optional<Consumer>, Consumer> edit) {
+        return change(1, edits -> {
+                    Valid next = validate(edit.apply(StoredConsumers.read(edits.json(name))));
+                    try {
+                        ConsumerJson.check(ConsumerJson.syntax(new String(next.json, StandardCharsets.UTF_8)));
+                    } catch (InvalidTextException invalid) {
+                        throw AdminException.badRequest(
+                                "name", ConsumerImport.describe(invalid) + ".", "a consumer with room for the change");
+                    }
+                    edits.put(next.consumer, next.json, false);
+                    return next.consumer;
+                })
+                .thenApply(changed -> new Updated(changed.result, changed.missing));
     }
 
     /** @throws AdminException if it is valid only in the configuration */

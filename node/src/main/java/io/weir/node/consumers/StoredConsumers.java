@@ -121,6 +121,23 @@ public final class StoredConsumers {
                 .findFirst();
     }
 
+    /**
+     * The next consumers that are wanted, by name. May take seconds.
+     *
+     * @param word ASCII text in the JSON of each that is wanted, so that the others need not be parsed
+     */
+    public List<Consumer> search(String prefix, String after, int limit, String word, Predicate<Consumer> wanted) {
+        return page(
+                        prefix,
+                        after,
+                        limit,
+                        json -> new String(json, StandardCharsets.ISO_8859_1).contains(word)
+                                && wanted.test(ConsumerJson.read(json)))
+                .stream()
+                .map(ConsumerJson::read)
+                .toList();
+    }
+
     /** The JSON of the next consumers that are wanted, by name. May take seconds. */
     List<byte[]> page(String prefix, String after, int limit, Predicate<byte[]> wanted) {
         byte[] start = (PREFIX + RowNames.start(prefix)).getBytes(StandardCharsets.UTF_8);

@@ -11,17 +11,22 @@ import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RecentRequests.Cursor;
 import io.weir.node.state.RecentRequests.Request;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One node's part of {@code /v1/logs}: filters and formats its recent requests. It keeps nothing for a reader. */
-record LogReader(String node, RecentRequests recent) {
+public record LogReader(String node, RecentRequests recent) {
     static final NodeCalls.Topic<Query, Lines> TOPIC = new NodeCalls.Topic<>("logs", Query.class, Lines.class);
 
     /** ASCII only, as the access log is, so that a line cannot control a terminal. */
@@ -57,6 +62,28 @@ record LogReader(String node, RecentRequests recent) {
 
     /** See {@link RecentRequests.Page}. */
     record Lines(List<Line> lines, Cursor next, int examined, long lost) {}
+
+    /**
+     * @param lines JSON as in {@code /v1/logs}, the newest first
+     * @param complete whether all nodes have replied
+     */
+    public record Failures(List<String> lines, boolean complete) {}
+
+    /** The latest requests of a consumer that got a status from 400 on, from all nodes. */
+    public static CompletionStage<Failures> failures(NodeCalls calls, String consumer, int limit) {
+        Set<Integer> statuses = IntStream.range(400, 600).boxed().collect(Collectors.toSet());
+        Query query = new Query(new Conditions("", consumer, "", "", "", statuses, -1), null, limit);
+        return calls.callAll(TOPIC, query, Duration.ofSeconds(3))
+                .thenApply(replies -> new Failures(
+                        replies.byNode().values().stream()
+                                .flatMap(reply -> reply.lines.stream())
+                                .sorted(Comparator.comparingLong(Line::epochMicros)
+                                        .reversed())
+                                .limit(limit)
+                                .map(Line::json)
+                                .toList(),
+                        replies.missing().isEmpty()));
+    }
 
     Lines read(Query query) {
         if (query.after != null) {

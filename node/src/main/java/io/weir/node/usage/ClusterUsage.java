@@ -294,6 +294,16 @@ public final class ClusterUsage implements AutoCloseable {
                 .orElseGet(() -> CompletableFuture.completedFuture(new KeyUses(Map.of(), List.of())));
     }
 
+    /** @param flush whether all nodes first write what they have counted */
+    public CompletionStage<DailyUsage.History> history(String consumer, LocalDate from, boolean flush) {
+        if (daily.isEmpty()) {
+            return CompletableFuture.completedFuture(new DailyUsage.History(Map.of(), Map.of()));
+        }
+        return flush
+                ? flushAll().thenCompose(missing -> daily.get().history(consumer, from))
+                : daily.get().history(consumer, from);
+    }
+
     /** See {@link DailyUsage#page}. The first page includes every request that had ended before the call. */
     CompletionStage<ConsumerUsage> consumers(LocalDate from, LocalDate to, String prefix, String after, int limit) {
         if (daily.isEmpty()) {

@@ -76,6 +76,9 @@ public final class DailyUsage {
      */
     public record KeyUse(long lastUsed, long lastDenied, long requests, long denied) {}
 
+    /** One consumer's days with requests, in order, and its keys by their names. */
+    public record History(Map<LocalDate, ConsumerUsage.Row> days, Map<String, KeyUse> keys) {}
+
     public DailyUsage(ClusterLog log, InstantSource clock) {
         this.log = log;
         this.clock = clock;
@@ -277,6 +280,28 @@ public final class DailyUsage {
                     sum[BYTES_IN],
                     sum[BYTES_OUT]);
         }
+    }
+
+    CompletionStage<History> history(String consumer, LocalDate from) {
+        byte[] prefix = key(consumer, "");
+        Map<String, KeyUse> uses = new ConcurrentHashMap<>();
+        Map<Long, long[]> sums = new ConcurrentHashMap<>();
+        return days(from, LocalDate.MAX)
+                .thenCompose(days -> CompletableFuture.allOf(days.stream()
+                        .map(day -> read(day, prefix, 8, row -> {
+                                    if (!row.startsWith(prefix)) {
+                                        return false;
+                                    }
+                                    sums.merge(day, Row.columns(row.value(), WIDTH), DailyUsage::sum);
+                                    return note(uses, day, row, prefix);
+                                })
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)))
+                .thenApply(done -> {
+                    Map<LocalDate, ConsumerUsage.Row> days = new TreeMap<>();
+                    sums.forEach((day, sum) -> days.put(LocalDate.ofEpochDay(day), Page.row(consumer, sum)));
+                    return new History(days, uses);
+                });
     }
 
     /** The use of a consumer's API keys since that day, by their names. */

@@ -106,6 +106,9 @@ final class ReferencePages {
     }
 
     private static Entry entry(String path) throws IOException {
+        if (path.startsWith("routes.portal")) {
+            return new Entry(DOCS.resolve("portal.md"), path.substring("routes.".length()));
+        }
         if (path.startsWith("routes.files")) {
             return new Entry(DOCS.resolve("static-files.md"), path.substring("routes.".length()));
         }

@@ -81,6 +81,33 @@ class RevisionReaderTest {
         assertThat(valid).isGreaterThan(Scale.of(150, 3_000));
     }
 
+    @Test
+    void reusedRoutesKeepTheirTargetsAndFollowThePlans() {
+        String portal = "  - { name: shop, match: { path: /shop/** }, policies: [login], portal: { plans: [free] } }\n";
+        String text = BEGIN
+                + "  - { name: login, authenticate: { any-of: [{ jwt: { issuer: 'https://id', audience: a } }] } }\n"
+                + "routes:\n" + lines(3, RevisionReaderTest::flow) + portal
+                + "  - { name: sold, match: { path: /sold }, policies: [login], to: a }\n"
+                + lines(3, i -> flow(i + 3)) + "plans: [{ name: free, routes: [sold] }]\n";
+        RevisionReader reader = new RevisionReader(0);
+        GatewayConfig live = reader.read(text, "t.yaml", GatewayConfig.EMPTY).orThrow();
+        GatewayConfig moved =
+                reader.read(text.replace("/p0", "/q0"), "t.yaml", live).orThrow();
+        assertThat(moved.routes().get(3)).isSameAs(live.routes().get(3));
+
+        for (String next : List.of(
+                text.replace("/p5", "/q5"),
+                text.replace("name: free", "name: paid"),
+                text.replace("plans: [free]", "plans: [free], name: Shop"),
+                text.replace(portal, ""),
+                text)) {
+            ParseResult fresh = ConfigReader.read(next, "t.yaml");
+            ParseResult read = reader.read(next, "t.yaml", live);
+            assertThat(read.document()).as(next).isEqualTo(fresh.document());
+            assertThat(read.mistakes()).isEqualTo(fresh.mistakes());
+        }
+    }
+
     /** What people do to a document; mostly it stays valid. */
     private static String edited(String text, Random random) {
         int line = text.indexOf('\n', random.nextInt(text.length())) + 1;

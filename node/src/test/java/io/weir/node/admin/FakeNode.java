@@ -100,7 +100,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     public volatile TrafficService.Traffic traffic = new TrafficService.Traffic(List.of(), List.of());
     public final LocalCalls logCalls = new LocalCalls("node-1");
     public Telemetry telemetry = Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 1024, 0));
-    volatile Live live;
+    public volatile Live live;
     public volatile ConfigService config = this;
     public volatile Optional<ClusterRollouts> rollouts = Optional.empty();
     public volatile List<Outage> outages = List.of();

@@ -30,6 +30,7 @@ import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.RoutesReport;
 import io.weir.protocol.admin.SessionsView;
+import io.weir.protocol.admin.SignUpReports;
 import io.weir.protocol.admin.SpendReport;
 import io.weir.protocol.admin.StatusReport;
 import io.weir.protocol.admin.StoredReport;
@@ -104,6 +105,9 @@ class OpenApiTest {
             Map.entry("Upstream", UpstreamsReport.Upstream.class),
             Map.entry("Endpoint", UpstreamsReport.Endpoint.class),
             Map.entry("Drained", UpstreamsReport.Drained.class),
+            Map.entry("SignUp", SignUpReports.SignUp.class),
+            Map.entry("SignUps", SignUpReports.Page.class),
+            Map.entry("SignUpDecision", SignUpReports.Decided.class),
             Map.entry("Spend", SpendReport.class),
             Map.entry("SpendRow", SpendReport.Row.class),
             Map.entry("Budgets", SpendReport.Budgets.class),

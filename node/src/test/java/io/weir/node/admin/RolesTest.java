@@ -70,6 +70,9 @@ class RolesTest {
         "GET /v1/consumers/{name}/keys: viewer",
         "POST /v1/consumers/{name}/keys: consumers",
         "DELETE /v1/consumers/{name}/keys/{key}: consumers",
+        "GET /v1/sign-ups: viewer",
+        "POST /v1/sign-ups/{name}/approve: consumers",
+        "POST /v1/sign-ups/{name}/reject: consumers",
         "POST /v1/config/move-consumers: admin",
         "POST /v1/config/revisions/{id}/revert: admin",
         "GET /v1/upstreams: viewer",
@@ -178,7 +181,7 @@ class RolesTest {
     }
 
     private static boolean isForTheConsumerRole(String path, String needed) {
-        return needed.equals("anybody") || path.startsWith("/v1/consumers") || path.equals("/v1/whoami");
+        return needed.equals("anybody") || path.matches("/v1/(consumers|sign-ups).*") || path.equals("/v1/whoami");
     }
 
     @Test

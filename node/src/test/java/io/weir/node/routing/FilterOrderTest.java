@@ -90,7 +90,9 @@ class FilterOrderTest {
         assertThat(read.policies())
                 .extracting(PolicyKind::of)
                 .as("every kind is in the configuration above")
-                .containsAll(PolicyKind.all());
+                .containsAll(PolicyKind.all().stream()
+                        .filter(kind -> !kind.has(PolicyKind.Rule.TARGET))
+                        .toList());
         List<String> policies = read.policies().stream().map(Policy::name).toList();
         Route first = read.routes().get(0);
         // No configuration may have all of them on one route; the order holds for each that has some.

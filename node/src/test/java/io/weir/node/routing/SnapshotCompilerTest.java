@@ -36,8 +36,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SnapshotCompilerTest {
     private final List<Policy.RateLimit> limits = new ArrayList<>();
     private final EndpointStatuses statuses = new EndpointStatuses();
-    private final SnapshotCompiler compiler =
-            new SnapshotCompiler(FakePorts.compiler(statuses, this::limiter, HostResolver.NONE));
+    private final SnapshotCompiler compiler = new SnapshotCompiler(FakePorts.compiler(
+            statuses,
+            new Limiter.Limiters() {
+                @Override
+                public Limiter of(Policy.RateLimit policy) {
+                    return limiter(policy);
+                }
+
+                @Override
+                public Limiter quota(Policy.RateLimit policy) {
+                    return limiter(policy);
+                }
+            },
+            HostResolver.NONE));
     private final RouteMatch match = new RouteMatch();
 
     @ParameterizedTest(name = "{0} {1}: {2} with {3}")
@@ -47,7 +59,8 @@ final class SnapshotCompilerTest {
         "GET,  /learned/x,       learned,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter",
         "POST, /limited/x,       limited,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RateLimitFilter",
         "GET,  /private/x,       private,   CorsFilter StripIdentityHeadersFilter RefererFilter RequestLimitsFilter"
-                + " AuthenticateFilter RateLimitFilter",
+                + " AuthenticateFilter AuthorizeFilter RateLimitFilter",
+        "GET,  /portal/,         portal,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter AuthenticateFilter PortalFilter",
         "GET,  /canary/x,        canary,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
         "POST, /canary/x,        none,      ''",
         "GET,  /shop/x,          shop,      StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",

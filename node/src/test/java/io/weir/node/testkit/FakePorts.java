@@ -9,6 +9,8 @@ import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.models.ProviderPauses;
+import io.weir.node.portal.ClusterReports;
+import io.weir.node.portal.PortalServices;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.SessionService;
@@ -31,6 +33,7 @@ import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -131,6 +134,12 @@ public final class FakePorts {
                                 new IdentityProviders(
                                         FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS))
                         .with(ReplayDetector.class, new LocalReplays())
+                        .with(
+                                PortalServices.class,
+                                new PortalServices(
+                                        new TestConsumers().store(List::of),
+                                        new ClusterReports(NodeServices.NONE),
+                                        InstantSource.system()))
                         .with(Caches.class, new CacheStores())
                         .with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {}))
                         .with(StoredConsumers.class, StoredConsumers.NONE));

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 /**
  * A backend that includes its name in responses. The last path segment selects the behaviour: {@code healthz}; {@code
  * slow?ms=N} responds after N milliseconds; {@code fail} returns 500; {@code echo} returns the request body; {@code completions} responds as a model API; anything
- * else describes the request as JSON.
+ * else describes the request as JSON. {@link DemoLogin} has the paths below {@code /demo-login}.
  */
 public final class DemoBackend implements AutoCloseable {
     private static final int THREADS = 64;
@@ -36,6 +36,7 @@ public final class DemoBackend implements AutoCloseable {
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private final String name;
     private final HttpServer server;
+    private @Nullable DemoLogin login;
 
     private DemoBackend(String name, HttpServer server) {
         this.name = name;
@@ -56,9 +57,18 @@ public final class DemoBackend implements AutoCloseable {
     static DemoBackend start(String name, InetSocketAddress address) throws IOException {
         DemoBackend backend = new DemoBackend(name, HttpServer.create(address, 0));
         backend.server.createContext("/", backend::respond);
+        backend.server.createContext(DemoLogin.PATH, exchange -> backend.login().respond(exchange));
         backend.server.setExecutor(backend.threads);
         backend.server.start();
         return backend;
+    }
+
+    /** Made on first use, because its key takes time. */
+    private synchronized DemoLogin login() {
+        if (login == null) {
+            login = new DemoLogin();
+        }
+        return login;
     }
 
     public int port() {

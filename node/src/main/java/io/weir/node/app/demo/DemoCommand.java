@@ -55,6 +55,7 @@ public final class DemoCommand implements Callable<Integer> {
         try (DemoRun run = new DemoRun(plan, new DemoProcess.Launcher(home, folder, keep))) {
             Files.writeString(
                     folder.resolve("weir.yaml"), plan.document(Files.readString(home.resolve("examples/weir.yaml"))));
+            Files.writeString(folder.resolve("client-secret"), "the demo login accepts any");
             new CertFolder(folder.resolve("certs"), Instant.now()).server(List.of());
             // Runs on Ctrl-C, on SIGTERM and at the normal end alike; closing twice does nothing.
             Runtime.getRuntime().addShutdownHook(new Thread(run::close, "demo-end"));

@@ -234,6 +234,7 @@ final class DemoRun implements AutoCloseable {
         text.append("  DEMO=").append(folder).append('\n');
         text.append("  TOKEN=").append(token).append('\n');
         text.append("\nDashboard (sign in with this token): http://127.0.0.1:" + plan.adminPort(1) + "/\n");
+        text.append("Portal for customers (log in with any name): http://" + one + "/portal/\n");
         text.append("\nAll nodes are one gateway; send requests to any of them:\n\n");
         line(text, "curl -s " + one + "/hello/you", "routing: the backends take turns");
         line(

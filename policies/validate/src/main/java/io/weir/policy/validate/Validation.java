@@ -16,6 +16,13 @@ import java.util.Optional;
 public record Validation(String name, int bodyBytes, JsonLimits json, Optional<Contract> contract) implements Policy {
     public static final int BODY_BYTES = 1024 * 1024;
 
+    @Override
+    public Optional<ApiDescription> apiDescription() {
+        return contract.orElse(null) instanceof OpenApi api
+                ? Optional.of(new ApiDescription(api.source(), api.basePath()))
+                : Optional.empty();
+    }
+
     /** The specification that requests are validated against. */
     public sealed interface Contract {}
 

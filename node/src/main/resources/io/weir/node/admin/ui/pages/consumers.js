@@ -10,9 +10,10 @@ import { List, Search } from '../lib/list.js';
 import { month } from '../lib/period.js';
 import { figuresBy, Gaps, REQUESTS, trafficColumns } from '../lib/traffic.js';
 import { Consumer } from './consumer.js';
+import { SignUps } from './sign-ups.js';
 import { Versions } from './versions.js';
 
-const TABS = { consumers: 'Configured', stored: 'Stored', billing: 'Billing', limits: 'Limits' };
+const TABS = { consumers: 'Configured', stored: 'Stored', 'sign-ups': 'Sign-ups', billing: 'Billing', limits: 'Limits' };
 const NEAR = 0.8;
 const NAME = { title: 'Consumer', sort: 'name', value: (row) => row.key.consumer, cell: (row) => html`<${Name} kind="consumer" name=${row.key.consumer} />` };
 
@@ -89,14 +90,14 @@ function Billing({ query }) {
 function Consumers({ query, status, user }) {
   const [creating, setCreating] = useState(false);
   // Shared links can still name the versions, which are under Routes.
-  const views = { consumers: Configured, stored: Stored, billing: Billing, limits: Limits, versions: Versions };
+  const views = { consumers: Configured, stored: Stored, 'sign-ups': SignUps, billing: Billing, limits: Limits, versions: Versions };
   const view = oneOf(views, query.view);
   return html`
     <${Heading} title="Consumers" note="Each has a page with its keys, quota, errors and figures for the bill.">
       <${Tabs} label="View" name="view" value=${view} options=${TABS} />
       ${(may(user, 'admin') || (user.part && view !== 'stored')) && html`<button class="primary" onClick=${() => setCreating(true)}>New consumer…</button>`}
     <//>
-    <${views[view]} ...${{ query, status, creating }} />
+    <${views[view]} ...${{ query, status, creating, user }} />
     ${creating && html`<${NewConsumer} stored=${view === 'stored'} onClose=${() => setCreating(false)} />`}`;
 }
 

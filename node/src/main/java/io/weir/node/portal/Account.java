@@ -1,0 +1,250 @@
+package io.weir.node.portal;
+
+import io.weir.config.model.Consumer;
+import io.weir.config.model.Consumer.ApiKey;
+import io.weir.config.model.Plan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The stored consumer of a login, and the rules for its changes. The portal's own facts are in {@code metadata.portal}; their names
+ * are part of the stored format. Pure: a change returns the next account or throws a {@link Refusal}.
+ */
+record Account(Consumer consumer) {
+    /** Also the group of these consumers. */
+    static final String MARK = "portal";
+
+    static final String ISSUER = "issuer";
+    static final String SUBJECT = "subject";
+    static final String EMAIL = "email";
+    static final String EMAIL_VERIFIED = "email-verified";
+    static final String NAME = "name";
+    static final String REQUESTED = "requested";
+    static final String REQUESTED_AT = "requested-at";
+    static final String REJECTED = "rejected";
+    static final String REASON = "reason";
+    private static final int KEY_ID_DIGITS = 16;
+
+    /** The account that is stored under the login's name, or a new one. */
+    static Account of(Login login, Optional<Consumer> stored) {
+        Account account = new Account(stored.orElseGet(() -> new Consumer(
+                login.consumer(),
+                List.of(MARK),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of())));
+        if (stored.isPresent()
+                && !(account.fact(ISSUER).equals(login.issuer())
+                        && account.fact(SUBJECT).equals(login.subject()))) {
+            throw Refusal.conflict("The operator manages this account. Please contact them.");
+        }
+        Account known = account.with(ISSUER, login.issuer()).with(SUBJECT, login.subject());
+        // Access tokens often lack what the ID token had.
+        known = login.name().isEmpty() ? known : known.with(NAME, login.name());
+        return login.email().isEmpty()
+                ? known
+                : known.with(EMAIL, login.email()).with(EMAIL_VERIFIED, login.emailVerified() ? "true" : "");
+    }
+
+    /** Empty if it is absent. */
+    String fact(String name) {
+        return consumer.metadata().get(MARK) instanceof Map<?, ?> facts && facts.get(name) instanceof String text
+                ? text
+                : "";
+    }
+
+    boolean isOfPortal() {
+        return consumer.name().startsWith(Login.PREFIX) && !fact(SUBJECT).isEmpty();
+    }
+
+    String plan() {
+        return consumer.plan().orElse("");
+    }
+
+    /** The plan that waits for approval. An operator may also have set it directly. */
+    String requested() {
+        return fact(REQUESTED).equals(plan()) ? "" : fact(REQUESTED);
+    }
+
+    /** Whether an operator has given it a plan that the portal does not offer. */
+    boolean isPlanFixed(List<String> offered) {
+        return !plan().isEmpty() && !offered.contains(plan());
+    }
+
+    /** Choosing the current plan withdraws a request. */
+    Account choose(Plan plan, List<String> offered, Instant now) {
+        requireFreeChoice(offered);
+        if (!plan.approval() || plan.name().equals(plan())) {
+            return settled().withPlan(plan.name());
+        }
+        return plan.name().equals(requested())
+                ? this
+                : settled().with(REQUESTED, plan.name()).with(REQUESTED_AT, now.toString());
+    }
+
+    /** Its keys go too, because routes outside of all plans might accept them. */
+    Account leave(List<String> offered) {
+        requireFreeChoice(offered);
+        return settled().withPlan("").withKeys(Stream.empty());
+    }
+
+    private void requireFreeChoice(List<String> offered) {
+        requireEnabled();
+        if (isPlanFixed(offered)) {
+            throw Refusal.forbidden("The operator has set your plan. Please contact them to change it.");
+        }
+    }
+
+    private void requireEnabled() {
+        if (consumer.disabled()) {
+            throw disabled();
+        }
+    }
+
+    static Refusal disabled() {
+        return Refusal.forbidden("The operator has disabled this account.");
+    }
+
+    /** @param plan what the operator has seen, because the customer may have changed the request since */
+    Account approve(String plan) {
+        requireRequest(plan);
+        return settled().withPlan(plan);
+    }
+
+    Account reject(String plan, String reason) {
+        requireRequest(plan);
+        return settled().with(REJECTED, plan).with(REASON, reason);
+    }
+
+    private void requireRequest(String plan) {
+        if (!requested().equals(plan)) {
+            throw Refusal.conflict(
+                    requested().isEmpty()
+                            ? "No sign-up of this consumer waits for approval."
+                            : "The consumer has requested the plan \"" + requested() + "\".");
+        }
+    }
+
+    private Account settled() {
+        return with(REQUESTED, "").with(REQUESTED_AT, "").with(REJECTED, "").with(REASON, "");
+    }
+
+    static String id(ApiKey key) {
+        return key.sha256().substring(0, KEY_ID_DIGITS);
+    }
+
+    static boolean isExpired(ApiKey key, Instant now) {
+        return key.expires().filter(end -> !now.isBefore(end)).isPresent();
+    }
+
+    ApiKey key(String id) {
+        return consumer.apiKeys().stream()
+                .filter(key -> id(key).equals(id))
+                .findFirst()
+                .orElseThrow(() -> Refusal.notFound("You have no such key."));
+    }
+
+    /** @param name empty to have one chosen */
+    Account addKey(String name, String sha256, int max, Instant now) {
+        Account current = withoutExpired(now);
+        if (current.hasKey(name)) {
+            throw Refusal.conflict("You have a key with this name. Choose another one.");
+        }
+        String free = name.isEmpty() ? freeName("key") : name;
+        return current.plus(new ApiKey(sha256, Optional.of(free), Optional.empty(), Optional.empty(), List.of()), max);
+    }
+
+    /** The new key has the scopes of the old one, which works until {@code now + overlap}. */
+    Account rotateKey(String id, String sha256, Duration overlap, int max, Instant now) {
+        ApiKey old = key(id);
+        if (old.expires().isPresent()
+                || old.notBefore().filter(start -> !start.isBefore(now)).isPresent()) {
+            throw Refusal.conflict("This key has an end already, or is not valid yet. Make a new key instead.");
+        }
+        ApiKey ending =
+                new ApiKey(old.sha256(), old.name(), old.notBefore(), Optional.of(now.plus(overlap)), old.scopes());
+        String name = freeName(old.name().orElse("key").replaceFirst("\\.\\d+$", ""));
+        return withKeys(consumer.apiKeys().stream().map(key -> key.equals(old) ? ending : key))
+                .withoutExpired(now)
+                .plus(new ApiKey(sha256, Optional.of(name), Optional.empty(), Optional.empty(), old.scopes()), max);
+    }
+
+    /** Also allowed while the account is disabled, because the key may have leaked. */
+    Account deleteKey(String id) {
+        ApiKey gone = key(id);
+        return withKeys(consumer.apiKeys().stream().filter(key -> !key.equals(gone)));
+    }
+
+    /** Keys that expire have as many places again, so that each key can be rotated. */
+    private Account plus(ApiKey key, int max) {
+        requireEnabled();
+        if (plan().isEmpty()) {
+            throw Refusal.conflict("You need a plan before you can make a key.");
+        }
+        List<ApiKey> keys = consumer.apiKeys();
+        if (keys.size() >= 2 * max
+                || keys.stream().filter(one -> one.expires().isEmpty()).count() >= max) {
+            throw Refusal.conflict("You can have " + max + " keys, and as many that expire. Delete one first.");
+        }
+        return withKeys(Stream.concat(keys.stream(), Stream.of(key)));
+    }
+
+    private boolean hasKey(String name) {
+        return consumer.apiKeys().stream().anyMatch(key -> key.id().equals(name));
+    }
+
+    private String freeName(String base) {
+        String name = base;
+        for (int number = 2; hasKey(name); number++) {
+            name = base + "." + number;
+        }
+        return name;
+    }
+
+    private Account withoutExpired(Instant now) {
+        return withKeys(consumer.apiKeys().stream().filter(key -> !isExpired(key, now)));
+    }
+
+    private Account withKeys(Stream<ApiKey> keys) {
+        return new Account(consumer.withApiKeys(keys.toList()));
+    }
+
+    private Account withPlan(String plan) {
+        return copy(plan, consumer.metadata());
+    }
+
+    /** An empty value removes the fact. */
+    private Account with(String fact, String value) {
+        Map<Object, Object> facts = new LinkedHashMap<>();
+        if (consumer.metadata().get(MARK) instanceof Map<?, ?> before) {
+            facts.putAll(before);
+        }
+        facts.compute(fact, (name, old) -> value.isEmpty() ? null : value);
+        Map<String, Object> metadata = new LinkedHashMap<>(consumer.metadata());
+        metadata.put(MARK, facts);
+        return copy(plan(), metadata);
+    }
+
+    private Account copy(String plan, Map<String, Object> metadata) {
+        return new Account(new Consumer(
+                consumer.name(),
+                consumer.groups(),
+                Optional.of(plan).filter(name -> !name.isEmpty()),
+                consumer.apiKeys(),
+                consumer.basic(),
+                consumer.tokens(),
+                consumer.certificates(),
+                consumer.signatureKeys(),
+                consumer.externalId(),
+                consumer.disabled(),
+                metadata));
+    }
+}

@@ -1,0 +1,57 @@
+package io.weir.node.portal;
+
+import io.weir.config.model.Policy;
+import io.weir.node.budget.BudgetPolicy;
+import io.weir.node.budget.Budgets;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.limits.ClusterLimits;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
+import io.weir.node.telemetry.LogReader;
+import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.DailyUsage;
+import io.weir.protocol.admin.LimitView;
+import io.weir.protocol.admin.SpendReport;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Reads the same counts that the limits and the admin API use. */
+public final class ClusterReports implements PortalServices.Reports {
+    /** A flush makes every node write to the log, so all customers of a node share one in this time. */
+    private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final NodeServices node;
+    private final AtomicLong flushed = new AtomicLong(System.nanoTime() - FLUSH_NANOS);
+
+    public ClusterReports(NodeServices node) {
+        this.node = node;
+    }
+
+    @Override
+    public CompletionStage<LimitView> limit(Policy.RateLimit limit, String consumer) {
+        return node.get(ClusterLimits.class).limit(limit, consumer.getBytes(StandardCharsets.UTF_8), consumer);
+    }
+
+    @Override
+    public CompletionStage<SpendReport.Budget> budget(BudgetPolicy budget, String consumer, String plan) {
+        return new Budgets(node.get(PolicyStates.class), InstantSource.system())
+                .view(budget, consumer.getBytes(StandardCharsets.UTF_8), consumer, plan);
+    }
+
+    @Override
+    public CompletionStage<DailyUsage.History> history(String consumer, LocalDate from) {
+        long now = System.nanoTime();
+        long last = flushed.get();
+        boolean flush = now - last >= FLUSH_NANOS && flushed.compareAndSet(last, now);
+        return node.get(ClusterUsage.class).history(consumer, from, flush);
+    }
+
+    @Override
+    public CompletionStage<LogReader.Failures> errors(String consumer, int limit) {
+        return LogReader.failures(node.get(NodeCalls.class), consumer, limit);
+    }
+}

@@ -1,0 +1,185 @@
+package io.weir.node.portal;
+
+import io.weir.config.model.Credential;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
+import io.weir.config.model.Policy;
+import io.weir.config.model.Route;
+import io.weir.config.parse.ConfigChecker;
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.config.parse.Suggestion;
+import io.weir.node.admin.NodeModule;
+import io.weir.node.auth.Revocations;
+import io.weir.node.browser.decide.BrowserPolicy;
+import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.state.NodeServices;
+import io.weir.node.support.Metrics;
+import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.Stage;
+import io.weir.policy.api.StagingException;
+import java.nio.file.Files;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The target {@code portal} of routes. */
+public final class PortalModule implements NodeModule {
+    private static final int MAX_LOGO_BYTES = 256 * 1024;
+    private static final int MAX_NAMED = 5;
+
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                        "portal",
+                        PortalPolicy.class,
+                        "a mapping such as { name: Acme, plans: [free] }",
+                        PortalPolicy::read,
+                        Rule.TARGET)
+                .checkRoutes(PortalModule::check));
+    }
+
+    private static void check(PortalPolicy portal, PolicyKind.RouteCheck route) {
+        List<Credential> credentials = credentials(route.policies());
+        if (credentials.stream()
+                .noneMatch(one -> one instanceof Credential.Oidc
+                        || one instanceof Credential.Jwt
+                        || one instanceof Credential.Introspection)) {
+            route.mistake("the portal has no login", "an authenticate policy with oidc, jwt or introspection");
+        } else if (credentials.stream().anyMatch(Credential.Anonymous.class::isInstance)) {
+            route.mistake("the portal's login is optional", "an authenticate policy without anonymous");
+        }
+        if (only(Credential.Oidc.class, credentials)
+                        .map(Credential.Oidc::issuer)
+                        .distinct()
+                        .count()
+                > 1) {
+            route.mistake("the portal has logins at several issuers", "oidc of one issuer");
+        }
+        Set<String> plans = only(Policy.RateLimit.class, route.allPolicies())
+                .filter(limit -> limit.name().equals(Plan.POLICY))
+                .flatMap(limit -> limit.plans().keySet().stream())
+                .collect(Collectors.toSet());
+        portal.plans().stream()
+                .filter(plan -> !plans.contains(plan))
+                .forEach(plan -> route.mistake(
+                        "the portal offers \"" + plan + "\", which is not in plans"
+                                + Suggestion.didYouMean(plan, plans),
+                        "a declared plan"));
+    }
+
+    static <T> Stream<T> only(Class<T> type, Collection<?> all) {
+        return all.stream().filter(type::isInstance).map(type::cast);
+    }
+
+    static List<Credential> credentials(List<Policy> policies) {
+        return only(Policy.Authenticate.class, policies)
+                .flatMap(policy -> policy.requirement().credentials().stream())
+                .toList();
+    }
+
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        filters.withRoute(Stage.TARGET, PortalPolicy.class, (portal, route) -> {
+            GatewayConfig configuration = gateway.configuration();
+            List<Policy> policies = gateway.policies(route.policies(), Policy.class);
+            Optional<Credential.Oidc> login =
+                    only(Credential.Oidc.class, credentials(policies)).findFirst();
+            PortalServices services = gateway.service(PortalServices.class);
+            PortalApi api = new PortalApi(
+                    portal,
+                    login.map(Credential.Oidc::logout),
+                    new Catalog(configuration, gateway.files()),
+                    services,
+                    gateway.service(Revocations.class));
+            return new PortalFilter(
+                    portal,
+                    prefix(portal, configuration),
+                    login,
+                    only(BrowserPolicy.Csrf.class, policies)
+                            .flatMap(csrf -> csrf.origins().stream())
+                            .toList(),
+                    portal.logo().map(file -> gateway.files().read(file, MAX_LOGO_BYTES)),
+                    api,
+                    services,
+                    gateway.workers(128));
+        });
+    }
+
+    /** The path of the portal's route, without {@code /**}. */
+    private static String prefix(PortalPolicy portal, GatewayConfig configuration) {
+        Route route = configuration.routes().stream()
+                .filter(one -> one.policies().contains(portal.name()))
+                .findFirst()
+                .orElseThrow();
+        String path = route.match().pathText();
+        if (!path.startsWith("/") || !path.endsWith("/**") || path.contains("{")) {
+            throw new StagingException("route \"" + route.name() + "\": a portal cannot be at " + path
+                    + " (expected a prefix without parameters, such as /portal/**)");
+        }
+        return path.substring(0, path.length() - "/**".length());
+    }
+
+    @Override
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+        List<PortalPolicy> portals =
+                only(PortalPolicy.class, configuration.policies()).toList();
+        List<String> mistakes = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        for (PortalPolicy portal : portals) {
+            try {
+                prefix(portal, configuration);
+                portal.logo().ifPresent(file -> {
+                    if (Files.exists(files.path(file))) {
+                        files.read(file, MAX_LOGO_BYTES);
+                    } else {
+                        warnings.add(file + ": does not exist, so it was not checked; each node needs it");
+                    }
+                });
+            } catch (StagingException e) {
+                mistakes.add(String.valueOf(e.getMessage()));
+            }
+        }
+        List<String> open = portals.isEmpty() ? List.of() : openToCustomers(configuration);
+        if (!open.isEmpty()) {
+            warnings.add("the keys of all customers of the portal also open "
+                    + String.join(", ", open.subList(0, Math.min(MAX_NAMED, open.size())))
+                    + (open.size() > MAX_NAMED ? " and more" : "")
+                    + "; add these routes to a plan, or give them authorize: { not: { group: portal } }");
+        }
+        return new ConfigChecker.Findings(mistakes, warnings);
+    }
+
+    /** The routes that accept any API key. Those of plans have an access rule. */
+    private static List<String> openToCustomers(GatewayConfig configuration) {
+        Set<String> keys = only(Policy.Authenticate.class, configuration.policies())
+                .filter(policy -> policy.consumerGroups().isEmpty()
+                        && policy.requirement().credentials().stream().anyMatch(Credential.ApiKey.class::isInstance))
+                .map(Policy::name)
+                .collect(Collectors.toSet());
+        Set<String> rules = configuration.policies().stream()
+                .filter(policy -> policy instanceof Policy.Authorize || policy instanceof PortalPolicy)
+                .map(Policy::name)
+                .collect(Collectors.toSet());
+        return configuration.policiesByRoute().entrySet().stream()
+                .filter(route -> route.getValue().stream().anyMatch(keys::contains)
+                        && route.getValue().stream().noneMatch(rules::contains))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
+        return node.with(
+                PortalServices.class,
+                new PortalServices(node.get(ConsumerStore.class), new ClusterReports(node), InstantSource.system()));
+    }
+}

@@ -1,0 +1,462 @@
+package io.weir.node.portal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.adapt.JsonBody;
+import io.weir.config.model.Policy;
+import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.ConsumerJson;
+import io.weir.node.auth.Revocations;
+import io.weir.node.budget.BudgetPolicy;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.limits.ClusterLimits;
+import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.NodeServices;
+import io.weir.node.telemetry.LogReader;
+import io.weir.node.testkit.Chromium;
+import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestBrowser;
+import io.weir.node.testkit.TestConsumers;
+import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.TestIssuer;
+import io.weir.node.testkit.WireClient;
+import io.weir.node.usage.DailyUsage;
+import io.weir.policy.api.ConfigFiles;
+import io.weir.protocol.admin.LimitView;
+import io.weir.protocol.admin.SpendReport;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The portal on two gateways that share their consumers, with quotas in a real log. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PortalTest {
+    private static final String DOCUMENT =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:0" }]
+            upstreams: [{ name: u, endpoints: ["BACKEND"] }]
+            policies:
+              - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
+              - name: login
+                authenticate:
+                  any-of:
+                    - jwt: { issuer: "ISSUER", audience: portal }
+                    - api-key: { header: X-Key }
+                    - oidc: { issuer: "ISSUER", client-id: "weir & co", client-secret: "env:S" }
+              - name: described
+                validate:
+                  openapi:
+                    openapi: 3.0.3
+                    info: { title: "<b>Orders</b>", version: "1" }
+                    servers: [{ url: "https://internal.example.com/v1" }]
+                    paths:
+                      /orders/{id}:
+                        parameters: [{ name: id, in: path, required: true, schema: { type: integer, minimum: 7 } }]
+                        get: { x-backend: internal, responses: { "200": { description: ok } } }
+                        put:
+                          requestBody: { content: { application/json: { schema: { $ref: "#/components/schemas/Order" } } } }
+                          responses: { "200": { description: ok } }
+                      /orders/all:
+                        get: { responses: { "200": { description: ok, content: { text/csv: { schema: { $ref: "#/components/schemas/Export" } } } } } }
+                    components:
+                      schemas:
+                        Order: { type: object, required: [note], properties: { note: { type: string, example: "it's" } } }
+                        Export: { type: string }
+            routes:
+              - { name: orders, match: { path: /v1/** }, policies: [keys, described], to: u }
+              - { name: export, match: { path: /v1/orders/all }, policies: [keys, described], to: u }
+              - name: portal
+                match: { path: /** }
+                policies: [login]
+                portal: { name: "<i>Acme</i>", plans: [free, gold], max-keys: 2 }
+            apis:
+              - { name: stock, hosts: [stock.example.com], path: /stock, policies: [keys], versioning: { by: "header:X-V" }, versions: [{ name: v2, to: u }] }
+            plans:
+              - { name: free, routes: [orders], quota: { requests: 2, per: year } }
+              - { name: gold, routes: [orders, export], apis: [stock], quota: { requests: 5, per: year }, approval: true }
+              - { name: staff, routes: [export] }
+            """;
+
+    private final TestConsumers consumers = new TestConsumers();
+    private final TestIssuer issuer = TestIssuer.start();
+    private final TestBackend backend = TestBackend.saying("ok");
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final List<TestGateway> gateways = new ArrayList<>();
+    private final ConsumerStore operator = consumers.store(List::of);
+    private InProcessCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path folder) {
+        AtomicReference<ClusterLimits> started = new AtomicReference<>();
+        cluster = InProcessCluster.of(1, folder, system -> started.set(ClusterLimits.start(system)));
+        ClusterLog.get(cluster.system(0)).whenCaughtUp().toCompletableFuture().join();
+        ClusterLimits limits = Objects.requireNonNull(started.get());
+        for (int i = 0; i < 2; i++) {
+            PortalServices services =
+                    new PortalServices(consumers.store(List::of), new Recorded(limits), InstantSource.system());
+            gateways.add(TestGateway.start(
+                    ports -> FakePorts.asking(
+                                    new OutboundCalls(),
+                                    ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
+                                    Revocations.NONE,
+                                    ForkJoinPool.commonPool())
+                            .apply(ports)
+                            .with(Limiters.class, limits)
+                            .with(StoredConsumers.class, consumers.stored)
+                            .with(PortalServices.class, services),
+                    document()));
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        gateways.forEach(TestGateway::close);
+        cluster.close();
+        issuer.close();
+        backend.close();
+    }
+
+    private record Recorded(ClusterLimits limits) implements PortalServices.Reports {
+        @Override
+        public CompletionStage<LimitView> limit(Policy.RateLimit limit, String consumer) {
+            return new ClusterReports(NodeServices.NONE.with(ClusterLimits.class, limits)).limit(limit, consumer);
+        }
+
+        @Override
+        public CompletionStage<SpendReport.Budget> budget(BudgetPolicy budget, String consumer, String plan) {
+            throw new AssertionError("no plan has a budget");
+        }
+
+        @Override
+        public CompletionStage<DailyUsage.History> history(String consumer, LocalDate from) {
+            return CompletableFuture.completedFuture(new DailyUsage.History(Map.of(), Map.of()));
+        }
+
+        @Override
+        public CompletionStage<LogReader.Failures> errors(String consumer, int limit) {
+            String line =
+                    "{\"status\":502,\"requestId\":\"" + consumer + "\",\"node\":\"n1\",\"endpoint\":\"10.0.0.1:80\"}";
+            return CompletableFuture.completedFuture(new LogReader.Failures(List.of(line), true));
+        }
+    }
+
+    private String document() {
+        return DOCUMENT.replace("BACKEND", backend.address()).replace("ISSUER", issuer.issuer());
+    }
+
+    private String origin(int gateway) {
+        return "http://127.0.0.1:" + gateways.get(gateway).address("public").getPort();
+    }
+
+    private HttpRequest.Builder request(int gateway, String line, String json) {
+        String[] words = line.split(" ", 2);
+        return HttpRequest.newBuilder(URI.create(origin(gateway) + "/api/" + words[1]))
+                .header("Content-Type", "application/json")
+                .method(words[0], HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
+    }
+
+    private CompletableFuture<HttpResponse<String>> send(int gateway, String user, String line, String json) {
+        return http.sendAsync(
+                request(gateway, line, json)
+                        .header("Authorization", "Bearer " + issuer.token(user, "portal"))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private JsonNode call(String user, String line, String json, int status) {
+        HttpResponse<String> response = send(0, user, line, json).join();
+        assertThat(response.statusCode()).as(line + response.body()).isEqualTo(status);
+        assertThat(response.headers().allValues("Cache-Control")).contains("no-store");
+        return JsonBody.constant(response.body());
+    }
+
+    private String signUp(String user) {
+        return call(user, "PUT plan", "{'plan':'free'}", 200).path("consumer").asText();
+    }
+
+    private int order(JsonNode key) {
+        try (WireClient client = gateways.get(1).client()) {
+            return client.get("/v1/orders/7", "X-Key: " + key.path("key").asText() + "\r\n")
+                    .status();
+        }
+    }
+
+    private void edit(String consumer, UnaryOperator<String> json) {
+        byte[] next = json.apply(new String(consumers.stored.json(consumer), StandardCharsets.UTF_8))
+                .getBytes(StandardCharsets.UTF_8);
+        operator.update(consumer, before -> ConsumerJson.read(next))
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void leavingKeepsTheCountAndARequestKeepsThePlan() {
+        String consumer = signUp("ann");
+        JsonNode first = call("ann", "POST keys", "", 201);
+        assertThat(call("ann", "PUT plan", "{'plan':'gold'}", 202)
+                        .at("/plan/name")
+                        .asText())
+                .isEqualTo("free");
+        assertThat(List.of(order(first), order(first), order(first))).containsExactly(200, 200, 429);
+
+        call("ann", "DELETE plan", "", 200);
+        assertThat(order(first)).isEqualTo(401);
+        call("ann", "PUT plan", "{'plan':'gold'}", 202);
+        call("ann", "POST keys", "", 409);
+        assertThat(signUp("ann")).isEqualTo(consumer);
+        JsonNode second = call("ann", "POST keys", "", 201);
+        assertThat(order(second)).isEqualTo(429);
+        assertThat(call("ann", "GET usage", "", 200).at("/quotas/0/left").asInt(-1))
+                .isZero();
+
+        call("ann", "PUT plan", "{'plan':'gold'}", 202);
+        operator.update(consumer, stored -> new Account(stored.orElseThrow())
+                        .approve("gold")
+                        .consumer())
+                .toCompletableFuture()
+                .join();
+        assertThat(call("ann", "GET usage", "", 200).at("/quotas/0/left").asInt())
+                .isEqualTo(3);
+        assertThat(order(second)).isEqualTo(200);
+    }
+
+    @Test
+    void aRotatedKeyWorksForItsOverlap() {
+        signUp("bob");
+        JsonNode first = call("bob", "POST keys", "{'name':'ci'}", 201);
+        String rotate = "POST keys/" + first.path("id").asText() + "/rotate";
+        JsonNode second = call("bob", rotate, "{'overlapSeconds':3600}", 201);
+        JsonNode third =
+                call("bob", "POST keys/" + second.path("id").asText() + "/rotate", "{'overlapSeconds':0}", 201);
+
+        assertThat(List.of(order(first), order(second), order(third))).containsExactly(200, 401, 200);
+        call("bob", rotate, "{'overlapSeconds':7200}", 409);
+        JsonNode account = call("bob", "GET account", "", 200);
+        assertThat(account.path("keys").findValuesAsText("name")).containsExactly("ci", "ci.3");
+        assertThat(account.toString()).doesNotContain("weir_");
+    }
+
+    @Test
+    void keysAreBoundedUnderConcurrentCallsOnSeveralNodes() {
+        signUp("cy");
+        List<CompletableFuture<HttpResponse<String>>> calls = IntStream.range(0, 12)
+                .mapToObj(i -> send(i % 2, "cy", "POST keys", ""))
+                .toList();
+
+        assertThat(calls.stream().map(call -> call.join().statusCode()))
+                .containsOnly(201, 409)
+                .filteredOn(status -> status == 201)
+                .hasSize(2);
+        assertThat(call("cy", "GET account", "", 200).path("keys")).hasSize(2);
+    }
+
+    @Test
+    void aLoginReachesOnlyItsOwnConsumer() {
+        String consumer = signUp("dee");
+        JsonNode key = call("dee", "POST keys", "", 201);
+        signUp("eve");
+
+        call("eve", "DELETE keys/" + key.path("id").asText(), "", 404);
+        assertThat(call("dee", "GET errors", "", 200).at("/errors/0").toString())
+                .isEqualTo("{\"status\":502,\"requestId\":\"" + consumer + "\"}");
+        call(consumer, "GET account", "", 403);
+        try (WireClient client = gateways.get(0).client()) {
+            assertThat(client.get("/api/account", "X-Key: " + key.path("key").asText() + "\r\n")
+                            .status())
+                    .isEqualTo(403);
+        }
+        edit(consumer, json -> "{\"name\":\"" + consumer + "\"}");
+        Stream.of("GET account", "GET usage", "GET errors", "POST keys", "DELETE plan")
+                .forEach(line -> call("dee", line, "", 409));
+    }
+
+    @Test
+    void aCustomerCannotUndoWhatTheOperatorHasSet() {
+        String consumer = signUp("fay");
+        call("fay", "PUT plan", "{'plan':'staff'}", 400);
+        call("fay", "GET plans/staff/apis", "", 404);
+
+        edit(consumer, json -> json.replace("free", "staff"));
+        call("fay", "PUT plan", "{'plan':'free'}", 403);
+        call("fay", "DELETE plan", "", 403);
+        call("fay", "GET plans/staff/apis", "", 200);
+        String key = "keys/" + call("fay", "POST keys", "", 201).path("id").asText();
+
+        edit(consumer, json -> json.replace("\"staff\"", "\"free\",\"disabled\":true"));
+        call("fay", "PUT plan", "{'plan':'gold'}", 403);
+        call("fay", "DELETE plan", "", 403);
+        call("fay", "POST keys", "", 403);
+        call("fay", "POST " + key + "/rotate", "{'overlapSeconds':0}", 403);
+        assertThat(call("fay", "DELETE " + key, "", 200).path("disabled").asBoolean())
+                .isTrue();
+    }
+
+    @Test
+    void aCookieChangesNothingFromAnotherSite() {
+        issuer.logins().user("gus");
+        TestBrowser browser = new TestBrowser();
+        browser.visit(origin(0) + "/");
+        Supplier<HttpRequest.Builder> change = () -> request(0, "PUT plan", "{'plan':'free'}");
+
+        assertThat(browser.send(change.get()).statusCode()).isEqualTo(403);
+        assertThat(browser.send(change.get().header("Sec-Fetch-Site", "same-site"))
+                        .statusCode())
+                .isEqualTo(403);
+        assertThat(browser.send(change.get().header("Origin", origin(0))).statusCode())
+                .isEqualTo(200);
+        assertThat(call("gus", "GET account", "", 200).at("/plan/name").asText())
+                .isEqualTo("free");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            PUT plan           | {'plan':'free','consumer':'x'} | 400
+            PUT plan           | [                              | 400
+            POST keys          | {'name':'<b>'}                 | 400
+            POST keys/a/rotate | {'overlapSeconds':-1}          | 400
+            POST account       | {}                             | 405
+            GET v1/consumers   | ``                             | 404
+            """)
+    void rejectsBadCalls(String line, String json, int status) {
+        call("hal", line, json, status);
+    }
+
+    @Test
+    void callsAreBoundedForEachLogin() {
+        assertThat(Stream.generate(
+                                () -> send(0, "ida", "DELETE plan", "").join().statusCode())
+                        .limit(100))
+                .contains(429);
+        call("jo", "DELETE plan", "", 200);
+
+        CallLimit limit = new CallLimit(Duration.ofSeconds(5), 2);
+        long start = System.nanoTime();
+        assertThat(Stream.of(0, 0, 1, 5, 5).map(second -> limit.take("a", start + second * 1_000_000_000L) > 0))
+                .containsExactly(false, false, true, false, true);
+    }
+
+    @Test
+    void describesOnlyWhatThePlanOpensWithCommandsThatWork() throws Exception {
+        signUp("kim");
+        String key = call("kim", "POST keys", "", 201).path("key").asText();
+        JsonNode apis = call("kim", "GET plans/free/apis", "", 200);
+
+        assertThat(apis.findValuesAsText("curl")).hasSize(2);
+        for (String curl : apis.findValuesAsText("curl")) {
+            ProcessBuilder shell = new ProcessBuilder("sh", "-c", curl + " -s --noproxy '*'");
+            shell.environment().put("API_KEY", key);
+            assertThat(shell.start().getInputStream()).as(curl).hasContent("ok");
+        }
+        assertThat(call("kim", "GET " + apis.at("/apis/0/openapi").asText(), "", 200)
+                        .toString())
+                .contains(origin(0) + "/v1", "\"Order\":", "X-Key")
+                .doesNotContain("internal", "/orders/all", "Export");
+        assertThat(call("kim", "GET plans/gold/apis", "", 200).findValuesAsText("curl"))
+                .hasSize(4)
+                .contains("curl -H \"X-Key: $API_KEY\" -H 'X-V: v2' '"
+                        + origin(0).replace("127.0.0.1", "stock.example.com") + "/stock/'");
+    }
+
+    @Test
+    void followsAChangeOfThePlansAlone() {
+        gateways.get(1).change(document().replace("requests: 5", "requests: 6"));
+
+        assertThat(send(1, "lou", "GET portal", "").join().body()).contains("\"requests\":6");
+        gateways.get(1).change(document());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            [free, gold]        | [free, golt]         | offers "golt", which is not in plans
+            [free, gold]        | []                   | the plans that customers may choose
+            policies: [login]   | policies: [keys]     | the portal has no login
+            max-keys: 2         | colour: red          | a colour in quotes
+            max-keys: 2         | logo: "file:a.html"  | ends in .svg
+            policies: [login]   | to: u                | has more than one action
+            { path: /** }       | { path: /portal }    | a portal cannot be at /portal
+            """)
+    void mistakesAreNamed(String from, String to, String message) {
+        assertThatThrownBy(() -> gateways.get(1).stage(document().replace(from, to)))
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void warnsOfRoutesThatEveryCustomerCanUse() {
+        Function<String, List<String>> warnings = text -> new PortalModule()
+                .checkFiles(ConfigReader.read(text, "test.yaml").orThrow(), new ConfigFiles(Path.of("")))
+                .warnings();
+
+        assertThat(warnings.apply(document())).isEmpty();
+        assertThat(warnings.apply(document().replace("apis: [stock], ", "")))
+                .singleElement()
+                .asString()
+                .contains("also open stock/v2");
+    }
+
+    @Test
+    void aCustomerSignsUpInABrowser(@TempDir Path folder) throws IOException {
+        issuer.logins().user("max");
+        try (Chromium browser = new Chromium(folder)) {
+            browser.open(URI.create(origin(0) + "/"));
+            browser.awaitText("<i>Acme</i>", "Choose a plan");
+            browser.click("//button[.='Choose free']");
+            browser.click("//button[.='Confirm']");
+            browser.awaitText("2 of 2 requests left");
+            browser.click("//button[.='New key']");
+            browser.type("//input", "ci" + Chromium.ENTER);
+            browser.awaitText("It is not shown again");
+            JsonNode key = browser.run("return { key: document.querySelector('pre').textContent }");
+            assertThat(List.of(order(key), order(key), order(key))).containsExactly(200, 200, 429);
+            browser.click("//button[.='Done']");
+            browser.awaitText("Quota used up");
+            assertThat(browser.text()).doesNotContain("weir_");
+            assertThat(browser.accessibilityViolations()).isEmpty();
+            browser.click("//a[.='API']");
+            browser.awaitText("<b>Orders</b>");
+            assertThat(browser.consoleErrors()).allMatch(line -> line.contains("favicon"));
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.weir.protocol.admin;
+
+import java.util.List;
+
+/** Responses about the customers of portals. Absent texts are empty. */
+public final class SignUpReports {
+    private SignUpReports() {}
+
+    /**
+     * @param state {@code pending}, {@code active}, {@code rejected}, {@code left} or {@code disabled}
+     * @param name and {@code email} are what the identity provider claims
+     * @param requested the plan that waits for approval
+     */
+    public record SignUp(
+            String consumer,
+            String state,
+            String name,
+            String email,
+            boolean emailVerified,
+            String issuer,
+            String subject,
+            String plan,
+            String requested,
+            String requestedAt) {}
+
+    /** {@code GET /v1/sign-ups}. {@code next} is the {@code after} of the next page. */
+    public record Page(List<SignUp> signUps, String next) {}
+
+    /** @param missing nodes that have not confirmed the change; they catch up later */
+    public record Decided(SignUp signUp, List<String> missing) {}
+}
