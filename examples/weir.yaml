@@ -54,6 +54,7 @@ policies:
   - name: signed-in
     authenticate: { any-of: [{ api-key: { header: X-Api-Key } }, { api-key: { query: api-key } }] }
   # The login of the portal. Backend b2 stands in for an identity provider, and accepts any name.
+  # Your own node needs weir.cluster.secret-file for it.
   - name: login
     authenticate:
       any-of:
@@ -169,7 +170,7 @@ routes:
 
   # A logout leads here.
   - name: home
-    match: { path: { exact: / } }
+    match: { path: { regex: "^/$" } }
     redirect: { status: 302, location: /portal/ }
 
   - name: formats

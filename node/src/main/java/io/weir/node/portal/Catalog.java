@@ -231,7 +231,10 @@ final class Catalog {
                         any -> new ArrayList<>())
                 .add(entry));
         List<ApiDocument> all = new ArrayList<>();
-        for (List<Entry> group : groups.values()) {
+        // The page shows the first command with a new key, and those from files are the most likely to work.
+        List<List<Entry>> filesFirst = new ArrayList<>(groups.values());
+        filesFirst.sort(Comparator.comparing(group -> group.get(0).described().isEmpty()));
+        for (List<Entry> group : filesFirst) {
             if (group.stream().anyMatch(entry -> entry.plans.contains(plan))) {
                 all.add(group.get(0)
                         .described()

@@ -7,6 +7,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.auth.Revocations;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Limiter;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,20 +38,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SnapshotCompilerTest {
     private final List<Policy.RateLimit> limits = new ArrayList<>();
     private final EndpointStatuses statuses = new EndpointStatuses();
-    private final SnapshotCompiler compiler = new SnapshotCompiler(FakePorts.compiler(
-            statuses,
-            new Limiter.Limiters() {
-                @Override
-                public Limiter of(Policy.RateLimit policy) {
-                    return limiter(policy);
-                }
+    private final SnapshotCompiler compiler = new SnapshotCompiler(
+            FakePorts.asking(call -> new CompletableFuture<>(), ref -> new byte[] {1}, Revocations.NONE, Runnable::run)
+                    .apply(FakePorts.compiler(
+                            statuses,
+                            new Limiter.Limiters() {
+                                @Override
+                                public Limiter of(Policy.RateLimit policy) {
+                                    return limiter(policy);
+                                }
 
-                @Override
-                public Limiter quota(Policy.RateLimit policy) {
-                    return limiter(policy);
-                }
-            },
-            HostResolver.NONE));
+                                @Override
+                                public Limiter quota(Policy.RateLimit policy) {
+                                    return limiter(policy);
+                                }
+                            },
+                            HostResolver.NONE)));
     private final RouteMatch match = new RouteMatch();
 
     @ParameterizedTest(name = "{0} {1}: {2} with {3}")
@@ -58,9 +62,9 @@ final class SnapshotCompilerTest {
         "GET,  /sticky/x,        sticky,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
         "GET,  /learned/x,       learned,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter",
         "POST, /limited/x,       limited,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RateLimitFilter",
-        "GET,  /private/x,       private,   CorsFilter StripIdentityHeadersFilter RefererFilter RequestLimitsFilter"
+        "GET,  /private/x,       private,   CorsFilter StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RequestLimitsFilter"
                 + " AuthenticateFilter AuthorizeFilter RateLimitFilter",
-        "GET,  /portal/,         portal,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter AuthenticateFilter PortalFilter",
+        "GET,  /portal/,         portal,    StripIdentityHeadersFilter AuthenticateFilter PortalFilter",
         "GET,  /canary/x,        canary,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
         "POST, /canary/x,        none,      ''",
         "GET,  /shop/x,          shop,      StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
