@@ -109,6 +109,9 @@ final class ReferencePages {
         if (path.startsWith("routes.token-endpoint.")) {
             return new Entry(DOCS.resolve("token-endpoint.md"), path.substring("routes.token-endpoint.".length()));
         }
+        if (path.startsWith("routes.portal")) {
+            return new Entry(DOCS.resolve("portal.md"), path.substring("routes.".length()));
+        }
         if (path.startsWith("routes.files")) {
             return new Entry(DOCS.resolve("static-files.md"), path.substring("routes.".length()));
         }
