@@ -25,8 +25,7 @@ public final class ConcurrencyReader {
                     "a mapping such as { key: consumer, max: 20 }",
                     ConcurrencyReader::policy,
                     Rule.GUARDS)
-            .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
-                    || !limit.plans().isEmpty());
+            .needsConsumer(limit -> !limit.plans().isEmpty());
 
     private ConcurrencyReader() {}
 

@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param word names it in the configuration
  * @param reader from the name and the fields of an item of {@code policies}; empty when it is of another kind
- * @param needsConsumer whether the route of such a policy must identify the consumer
+ * @param needsConsumer whether the route of such a policy must identify the consumer, even if its keys do not need that
  * @param routeCheck runs for each route that has such a policy
  */
 public record PolicyKind<P extends Policy>(
@@ -181,6 +182,7 @@ public record PolicyKind<P extends Policy>(
 
     /** @param policy of this kind */
     boolean identifiesBy(Policy policy) {
-        return needsConsumer.test(type.cast(policy));
+        return policy.requestKeys().stream().anyMatch(RequestKey::requiresConsumer)
+                || needsConsumer.test(type.cast(policy));
     }
 }

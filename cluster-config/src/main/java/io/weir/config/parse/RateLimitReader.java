@@ -35,8 +35,7 @@ public final class RateLimitReader {
                     "a mapping such as { key: address, rate: 100/s }",
                     RateLimitReader::read,
                     Rule.GUARDS)
-            .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
-                    || !limit.plans().isEmpty());
+            .needsConsumer(limit -> !limit.plans().isEmpty());
 
     private RateLimitReader() {}
 

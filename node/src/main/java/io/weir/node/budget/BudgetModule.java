@@ -2,7 +2,6 @@ package io.weir.node.budget;
 
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
-import io.weir.config.model.RequestKey;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.admin.AdminExtension;
@@ -40,7 +39,6 @@ public final class BudgetModule implements NodeModule {
                         Rule.GUARDS,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
-                .needsConsumer(policy -> policy.keys().stream().anyMatch(RequestKey::requiresConsumer))
                 .checkRoutes(BudgetModule::check));
     }
 

@@ -16,14 +16,17 @@ import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.state.NodeServices;
 import io.weir.node.support.Metrics;
 import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.http.Problem;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,7 +36,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** The target {@code portal} of routes. */
 public final class PortalModule implements NodeModule {
     private static final int MAX_LOGO_BYTES = 256 * 1024;
-    private static final int MAX_NAMED = 5;
 
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -87,6 +89,13 @@ public final class PortalModule implements NodeModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        if (!gateway.configuration().plans().isEmpty()) {
+            filters.optional(
+                    Stage.AUTHORIZE,
+                    route -> isOpenToAll(gateway.policies(route.policies(), Policy.class))
+                            ? Optional.of(new NoCustomersFilter())
+                            : Optional.empty());
+        }
         filters.withRoute(Stage.TARGET, PortalPolicy.class, (portal, route) -> {
             GatewayConfig configuration = gateway.configuration();
             List<Policy> policies = gateway.policies(route.policies(), Policy.class);
@@ -147,33 +156,31 @@ public final class PortalModule implements NodeModule {
                 mistakes.add(String.valueOf(e.getMessage()));
             }
         }
-        List<String> open = portals.isEmpty() ? List.of() : openToCustomers(configuration);
-        if (!open.isEmpty()) {
-            warnings.add("the keys of all customers of the portal also open "
-                    + String.join(", ", open.subList(0, Math.min(MAX_NAMED, open.size())))
-                    + (open.size() > MAX_NAMED ? " and more" : "")
-                    + "; add these routes to a plan, or give them authorize: { not: { group: portal } }");
-        }
         return new ConfigChecker.Findings(mistakes, warnings);
     }
 
-    /** The routes that accept any API key. Those of plans have an access rule. */
-    private static List<String> openToCustomers(GatewayConfig configuration) {
-        Set<String> keys = only(Policy.Authenticate.class, configuration.policies())
-                .filter(policy -> policy.consumerGroups().isEmpty()
-                        && policy.requirement().credentials().stream().anyMatch(Credential.ApiKey.class::isInstance))
-                .map(Policy::name)
-                .collect(Collectors.toSet());
-        Set<String> rules = configuration.policies().stream()
-                .filter(policy -> policy instanceof Policy.Authorize || policy instanceof PortalPolicy)
-                .map(Policy::name)
-                .collect(Collectors.toSet());
-        return configuration.policiesByRoute().entrySet().stream()
-                .filter(route -> route.getValue().stream().anyMatch(keys::contains)
-                        && route.getValue().stream().noneMatch(rules::contains))
-                .map(Map.Entry::getKey)
-                .sorted()
-                .toList();
+    /** Whether the route identifies consumers, and nothing decides which of them may use it. Those of plans have an access rule. */
+    private static boolean isOpenToAll(List<Policy> policies) {
+        return only(Policy.Authenticate.class, policies)
+                        .anyMatch(policy -> policy.consumerGroups().isEmpty())
+                && policies.stream()
+                        .noneMatch(policy -> policy instanceof Policy.Authorize || Policy.isImplied(policy.name()));
+    }
+
+    /** Anybody with a login can become a customer, so a customer's key must not open such routes. */
+    private record NoCustomersFilter() implements Filter {
+        private static final Problem FORBIDDEN =
+                Problem.of(403, "forbidden", "Access denied").withDetail("No plan opens this route.");
+
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            ConsumerPlan consumer = exchange.consumer();
+            return consumer != null
+                            && consumer.name().startsWith(Login.PREFIX)
+                            && consumer.groups().contains(Account.MARK)
+                    ? exchange.deny(FORBIDDEN)
+                    : Outcome.CONTINUE;
+        }
     }
 
     @Override

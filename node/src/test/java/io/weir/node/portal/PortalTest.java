@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Policy;
-import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConsumerJson;
 import io.weir.node.auth.Revocations;
 import io.weir.node.budget.BudgetPolicy;
@@ -28,7 +27,6 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.usage.DailyUsage;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.SpendReport;
 import java.io.IOException;
@@ -49,7 +47,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -72,6 +69,7 @@ class PortalTest {
             upstreams: [{ name: u, endpoints: ["BACKEND"] }]
             policies:
               - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
+              - { name: anybody, authorize: { authenticated: true } }
               - name: login
                 authenticate:
                   any-of:
@@ -100,6 +98,8 @@ class PortalTest {
             routes:
               - { name: orders, match: { path: /v1/** }, policies: [keys, described], to: u }
               - { name: export, match: { path: /v1/orders/all }, policies: [keys, described], to: u }
+              - { name: internal, match: { path: /internal }, policies: [keys], to: u }
+              - { name: members, match: { path: /members }, policies: [keys, anybody], to: u }
               - name: portal
                 match: { path: /** }
                 policies: [login]
@@ -424,16 +424,13 @@ class PortalTest {
     }
 
     @Test
-    void warnsOfRoutesThatEveryCustomerCanUse() {
-        Function<String, List<String>> warnings = text -> new PortalModule()
-                .checkFiles(ConfigReader.read(text, "test.yaml").orThrow(), new ConfigFiles(Path.of("")))
-                .warnings();
-
-        assertThat(warnings.apply(document())).isEmpty();
-        assertThat(warnings.apply(document().replace("apis: [stock], ", "")))
-                .singleElement()
-                .asString()
-                .contains("also open stock/v2");
+    void aKeyOpensNoRouteOutsideOfPlans() {
+        signUp("lee");
+        String key = "X-Key: " + call("lee", "POST keys", "", 201).path("key").asText() + "\r\n";
+        try (WireClient client = gateways.get(1).client()) {
+            assertThat(client.get("/internal", key).body()).contains("No plan opens this route");
+            assertThat(client.get("/members", key).status()).isEqualTo(200);
+        }
     }
 
     @Test
