@@ -51,8 +51,9 @@ public final class ClusterEvents implements EventReports {
     private volatile boolean used;
     private volatile BooleanSupplier isCurrent = () -> false;
 
+    private volatile long cleanedRevision;
+
     // Confined to the feed's loop.
-    private long cleanedRevision;
     private long sweptDay;
 
     public ClusterEvents(
@@ -148,7 +149,11 @@ public final class ClusterEvents implements EventReports {
                         receiver.name().equals(name) && receiver.url().isPresent())
                 .findFirst()
                 .map(queue::deliver)
-                .orElse(Instant.MAX));
+                .orElseGet(() -> {
+                    cleanedRevision = 0; // its last batch may have been written back
+                    feeding.wake();
+                    return Instant.MAX;
+                }));
     }
 
     @Override
@@ -170,7 +175,7 @@ public final class ClusterEvents implements EventReports {
     /** Events that have failed come after the new ones. */
     private CompletionStage<EventsReport.Webhook> state(String name) {
         byte[] prefix = Delivery.prefix(name);
-        byte[] failed = new Delivery(1, 0, 0, "", Event.object()).row(name).key();
+        byte[] failed = Delivery.firstRetry(name);
         return log.log()
                 .scan(Delivery.TABLE, prefix, MAX_COUNTED)
                 .thenCombine(log.log().scan(Delivery.TABLE, failed, 1), (rows, retried) -> {

@@ -21,7 +21,9 @@ final class ConsumerEvents {
                                 consumer.basic().map(basic -> basic.username() + ":" + basic.password()),
                                 consumer.tokens(),
                                 consumer.certificates(),
-                                consumer.signatureKeys())
+                                consumer.signatureKeys().stream()
+                                        .map(key -> key + key.material().name())
+                                        .toList())
                         .toString()));
         ObjectNode keys = state.putObject("keys");
         consumer.apiKeys().forEach(key -> keys.set(key.sha256(), describe(key)));

@@ -7,7 +7,6 @@ import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * An event that one receiver has not accepted yet.
@@ -59,11 +58,25 @@ record Delivery(long dueMillis, long cursor, int attempts, String problem, JsonN
                         .set("event", event)));
     }
 
-    /** Empty if it is given up. The pause doubles. */
-    Optional<Delivery> failed(String why, long nowMillis) {
+    Row removal(String receiver) {
+        return new Row(row(receiver).key(), Row.NONE);
+    }
+
+    /** The key from which the events of a receiver have failed before. */
+    static byte[] firstRetry(String receiver) {
+        return ByteBuffer.allocate(PREFIX_BYTES + Long.BYTES)
+                .put(prefix(receiver))
+                .putLong(1)
+                .array();
+    }
+
+    boolean isExpired(long nowMillis) {
+        return nowMillis - cursor / 1000 > EventFeed.KEPT.toMillis();
+    }
+
+    /** The pause doubles. */
+    Delivery failed(String why, long nowMillis) {
         long pause = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(attempts, 20));
-        return nowMillis - cursor / 1000 > EventFeed.KEPT.toMillis()
-                ? Optional.empty()
-                : Optional.of(new Delivery(nowMillis + pause, cursor, attempts + 1, why, event));
+        return new Delivery(nowMillis + pause, cursor, attempts + 1, why, event);
     }
 }

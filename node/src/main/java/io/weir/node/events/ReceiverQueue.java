@@ -12,11 +12,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,13 +46,26 @@ final class ReceiverQueue {
     /** Sends some events. Returns when to go on; {@link Instant#MAX} if none is left. Blocks. */
     Instant deliver(Webhook receiver) {
         byte[] prefix = Delivery.prefix(receiver.name());
-        List<Delivery> next = log.scan(Delivery.TABLE, prefix, BATCH).stream()
-                .takeWhile(row -> row.startsWith(prefix))
-                .map(Delivery::of)
-                .toList();
+        List<Delivery> next = page(prefix, prefix);
         long now = clock.millis();
         if (next.isEmpty()) {
             return Instant.MAX;
+        }
+        // A receiver that is down gets fewer attempts than events. Those that have failed come after the new ones.
+        List<Delivery> old = Stream.concat(next.stream(), page(prefix, Delivery.firstRetry(receiver.name())).stream())
+                .filter(delivery -> delivery.isExpired(now))
+                .toList();
+        if (!old.isEmpty()) {
+            if (warnings.tryAcquire()) {
+                LOG.warn("webhook {}: events are given up after {} days", receiver.name(), EventFeed.KEPT.toDays());
+            }
+            log.write(Command.of(Rows.of(
+                    Delivery.TABLE,
+                    Rows.Op.PUT,
+                    old.stream()
+                            .map(delivery -> delivery.removal(receiver.name()))
+                            .toList())));
+            return Instant.ofEpochMilli(now);
         }
         long due = Math.max(next.get(0).dueMillis(), Math.min(pausedUntil, now + MAX_PAUSE_MILLIS));
         if (due > now) {
@@ -79,6 +92,13 @@ final class ReceiverQueue {
         return Instant.ofEpochMilli(pausedUntil);
     }
 
+    private List<Delivery> page(byte[] prefix, byte[] from) {
+        return log.scan(Delivery.TABLE, from, BATCH).stream()
+                .takeWhile(row -> row.startsWith(prefix))
+                .map(Delivery::of)
+                .toList();
+    }
+
     private Function<JsonNode, CompletableFuture<String>> senderOf(Webhook receiver) {
         try {
             return sender.to(receiver);
@@ -97,17 +117,15 @@ final class ReceiverQueue {
     }
 
     private void conclude(String receiver, Delivery delivery, String problem, List<Row> changes) {
-        changes.add(new Row(delivery.row(receiver).key(), Row.NONE));
+        changes.add(delivery.removal(receiver));
         if (!problem.isEmpty()) {
-            Optional<Delivery> again = delivery.failed(problem, clock.millis());
-            again.ifPresent(later -> changes.add(later.row(receiver)));
+            changes.add(delivery.failed(problem, clock.millis()).row(receiver));
             if (warnings.tryAcquire()) {
                 LOG.warn(
-                        "webhook {}: {}; the event {} is {}",
+                        "webhook {}: {}; the event {} is sent again later",
                         receiver,
                         problem,
-                        delivery.event().path("id").asText(),
-                        again.isPresent() ? "sent again later" : "given up");
+                        delivery.event().path("id").asText());
             }
         }
     }

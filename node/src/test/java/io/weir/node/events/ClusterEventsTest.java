@@ -24,6 +24,7 @@ import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -73,6 +75,7 @@ class ClusterEventsTest {
     private final InstantSource clock = () -> Instant.now().plusSeconds(ahead.get());
     private volatile boolean down;
     private long revision;
+    private int silenced;
     private InProcessCluster cluster;
 
     private record Node(Snapshots snapshots, ClusterEvents events, ConsumerStore store) {}
@@ -200,6 +203,29 @@ class ClusterEventsTest {
     }
 
     @Test
+    @Order(5)
+    void eventsThatNobodyAcceptsAreGivenUp() {
+        Node survivor = nodes.get(IntStream.range(0, 3)
+                .filter(node -> node != silenced)
+                .findFirst()
+                .orElseThrow());
+        LongSupplier pending = () -> survivor.events
+                .webhooks()
+                .toCompletableFuture()
+                .join()
+                .webhooks()
+                .get(0)
+                .pending();
+        down = true;
+        store(nodes.indexOf(survivor), "{'name':'never'}");
+        Await.until(() -> "an event waits", () -> pending.getAsLong() == 1);
+
+        ahead.addAndGet(Duration.ofDays(8).toSeconds());
+
+        Await.until(() -> "it is given up", () -> pending.getAsLong() == 0);
+    }
+
+    @Test
     @Order(4)
     void anotherNodeDeliversWhatHasFailed() {
         down = true;
@@ -213,12 +239,12 @@ class ClusterEventsTest {
                 .get(0)
                 .problem()
                 .contains("500"));
-        int leader = IntStream.range(0, 3)
+        silenced = IntStream.range(0, 3)
                 .filter(node -> Members.of(cluster.system(node)).leads())
                 .findFirst()
                 .orElseThrow();
 
-        cluster.silence(leader);
+        cluster.silence(silenced);
         down = false;
         ahead.set(3600);
 
