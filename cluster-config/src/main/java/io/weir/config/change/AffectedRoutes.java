@@ -4,12 +4,15 @@ import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.change.ConfigDiff.ResourceChange.Kind;
 import io.weir.config.model.Api;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
+import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the routes whose responses a change can affect. Pure. */
@@ -19,12 +22,11 @@ public final class AffectedRoutes {
 
     private static final int MAX = 1_000;
 
-    private final Map<Kind, Set<String>> changed;
+    private final Map<Kind, Set<String>> changed = new HashMap<>();
 
     private AffectedRoutes(List<ResourceChange> changes) {
-        changed = changes.stream()
-                .collect(Collectors.groupingBy(
-                        ResourceChange::kind, Collectors.mapping(ResourceChange::name, Collectors.toSet())));
+        changes.forEach(change ->
+                changed.computeIfAbsent(change.kind(), any -> new HashSet<>()).add(change.name()));
     }
 
     /** Sorted names as usage has them: a version of an API is {@code API/VERSION}. Includes removed routes, whose requests others take over. */
@@ -41,6 +43,12 @@ public final class AffectedRoutes {
     }
 
     private void collect(GatewayConfig config, Set<String> names) {
+        for (Policy policy : config.policies()) {
+            if (policy.upstreams().stream().anyMatch(upstream -> has(Kind.UPSTREAM, upstream))
+                    || policy.name().equals(Plan.POLICY) && changed.containsKey(Kind.PLAN)) {
+                changed.computeIfAbsent(Kind.POLICY, any -> new HashSet<>()).add(policy.name());
+            }
+        }
         for (Route route : config.routes()) {
             if (has(Kind.ROUTE, route.name())
                     || usesPolicy(route.policies())

@@ -35,6 +35,7 @@ public final class ConfigDiff {
         diff.compare(ResourceChange.Kind.POLICY, written(before), written(after), Policy::name);
         diff.compare(ResourceChange.Kind.API, before.apis(), after.apis(), Api::name);
         diff.compare(ResourceChange.Kind.ROUTE, before.routes(), after.routes(), Route::name);
+        diff.compareTargets(before, after);
         diff.compare(ResourceChange.Kind.CONSUMER, before.consumers(), after.consumers(), Consumer::name);
         diff.compare(ResourceChange.Kind.CERTIFICATE, before.certificates(), after.certificates(), Certificate::name);
         diff.compare(ResourceChange.Kind.ALERT, before.alerts(), after.alerts(), Alert::name);
@@ -45,6 +46,22 @@ public final class ConfigDiff {
                     new ResourceChange(ResourceChange.Kind.DEFAULTS, "authorize", ResourceChange.ChangeType.CHANGED));
         }
         return List.copyOf(diff.changes);
+    }
+
+    /** The settings of a route's target are kept among the policies, under a name that ends in the route's. */
+    private void compareTargets(GatewayConfig before, GatewayConfig after) {
+        for (Policy policy : after.policies()) {
+            int slash = policy.name().indexOf('/');
+            if (slash > 0 && !before.policies().contains(policy)) {
+                String route = policy.name().substring(slash + 1);
+                if (changes.stream()
+                        .noneMatch(change -> change.kind() == ResourceChange.Kind.ROUTE
+                                && change.name().equals(route))) {
+                    changes.add(
+                            new ResourceChange(ResourceChange.Kind.ROUTE, route, ResourceChange.ChangeType.CHANGED));
+                }
+            }
+        }
     }
 
     private static List<Policy> written(GatewayConfig config) {

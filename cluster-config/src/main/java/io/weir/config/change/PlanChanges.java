@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Each plan of a quota has counts of its own, so a consumer who moves to another gets a new one. Pure. */
+/** Each plan of a policy's quota has counts of its own, so a consumer who moves to another gets a new one. Pure. */
 public final class PlanChanges {
     private static final int MAX = 10;
 
@@ -34,14 +34,16 @@ public final class PlanChanges {
                                 .allowance()
                                 .quota()
                                 .isPresent())
-                        .filter(limit -> !limit.forPlan(plan(consumer))
-                                .name()
-                                .equals(limit.forPlan(old.getOrDefault(consumer.name(), ""))
-                                        .name()))
+                        .filter(limit -> !counts(limit.forPlan(plan(consumer)))
+                                .equals(counts(limit.forPlan(old.getOrDefault(consumer.name(), "")))))
                         .map(limit -> "with the new plan, what " + consumer.name() + " has used of the quota "
                                 + limit.name() + " no longer counts"))
                 .limit(MAX)
                 .toList();
+    }
+
+    private static List<Object> counts(Policy.RateLimit limit) {
+        return List.of(limit.counter(), limit.allowance().quota().map(quota -> List.of(quota.per(), quota.zone())));
     }
 
     private static String plan(Consumer consumer) {

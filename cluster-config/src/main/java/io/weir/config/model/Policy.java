@@ -41,6 +41,11 @@ public interface Policy {
         return name.startsWith("@");
     }
 
+    /** The upstreams that it sends requests to. */
+    default List<String> upstreams() {
+        return List.of();
+    }
+
     /** The parts of the key that it counts requests by. They are checked against the route. */
     default List<RequestKey> requestKeys() {
         return List.of();

@@ -74,16 +74,18 @@ public final class BudgetModule implements NodeModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        filters.optional(Stage.ERROR_PAGES, route -> gateway.policies(route.policies(), BudgetPolicy.class).stream()
-                .filter(policy -> !policy.prices().isEmpty())
-                .findAny()
-                .map(any -> ModelErrors.INSTANCE));
+        filters.optional(
+                Stage.ERROR_PAGES,
+                route -> gateway.policies(route.policiesAt(Stage.BUDGET), BudgetPolicy.class).stream()
+                        .filter(policy -> !policy.prices().isEmpty())
+                        .findAny()
+                        .map(any -> ModelErrors.INSTANCE));
         filters.withRoute(
                 Stage.BUDGET,
                 BudgetPolicy.class,
                 (policy, route) -> new BudgetFilter(
                         policy,
-                        terms(policy, gateway.policies(route.policies(), BudgetPolicy.class))
+                        terms(policy, gateway.policies(route.policiesAt(Stage.BUDGET), BudgetPolicy.class))
                                 .orElse(policy),
                         route.key(),
                         gateway));
@@ -94,7 +96,7 @@ public final class BudgetModule implements NodeModule {
 
     /** The budgets of plans apply where a route has prices. */
     private static Optional<Filter> ofPlans(CoreRoute route, CoreGateway gateway) {
-        List<BudgetPolicy> ofRoute = gateway.policies(route.policies(), BudgetPolicy.class);
+        List<BudgetPolicy> ofRoute = gateway.policies(route.policiesAt(Stage.BUDGET), BudgetPolicy.class);
         Map<String, Filter> byPlan = new HashMap<>();
         for (Plan plan : gateway.configuration().plans()) {
             BudgetPolicy.of(plan).ifPresent(budget -> terms(budget, ofRoute)

@@ -46,7 +46,8 @@ public final class RateLimitModule implements NodeModule {
         filters.withRoute(
                 Stage.RATE_LIMIT,
                 Policy.RateLimit.class,
-                Comparator.comparing(limit -> limit.allowance().quota().isPresent()),
+                Comparator.comparing(limit -> limit.withPlanLimits()
+                        .anyMatch(own -> own.allowance().quota().isPresent())),
                 (policy, route) -> route.keyed(
                         policy,
                         policy.keys(),

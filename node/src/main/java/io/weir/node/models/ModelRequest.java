@@ -33,6 +33,17 @@ public final class ModelRequest {
     private static final int MAX_SCALAR = 200;
     private static final int MAX_KINDS = 100;
 
+    /** Some servers ignore the case of names, so another spelling could replace these, even with null. */
+    private static final Set<String> DECISIVE = Set.of(
+            "model",
+            "max_tokens",
+            "max_completion_tokens",
+            "max_output_tokens",
+            "n",
+            "best_of",
+            "stream",
+            "stream_options");
+
     /** The members that hold messages, their parts, or tools. Others, such as a tool's schema, may have any {@code type}. */
     private static final Set<String> LISTS =
             Set.of("messages", "input", "system", "instructions", "tools", "context_management");
@@ -91,9 +102,12 @@ public final class ModelRequest {
 
     private void readMember(JsonParser parser) throws IOException, InvalidException {
         String name = parser.currentName();
-        // Some servers ignore the case of names.
-        if (members.size() == MAX_MEMBERS || !name.equals("model") && name.equalsIgnoreCase("model")) {
-            throw new InvalidException("The body must have one \"model\", and at most " + MAX_MEMBERS + " fields.");
+        if (members.size() == MAX_MEMBERS) {
+            throw new InvalidException("The body has more than " + MAX_MEMBERS + " fields.");
+        }
+        String folded = name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
+        if (!folded.equals(name) && DECISIVE.contains(folded)) {
+            throw new InvalidException("\"" + folded + "\" must be written in lower case.");
         }
         JsonToken token = parser.nextToken();
         int start = (int) parser.currentTokenLocation().getByteOffset();

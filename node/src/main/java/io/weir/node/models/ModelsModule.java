@@ -48,9 +48,11 @@ public final class ModelsModule implements NodeModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        filters.optional(Stage.ERROR_PAGES, route -> gateway.policies(route.policies(), ModelsPolicy.class).stream()
-                .findAny()
-                .map(any -> ModelErrors.INSTANCE));
+        filters.optional(
+                Stage.ERROR_PAGES,
+                route -> gateway.policies(route.policiesAt(Stage.MODELS), ModelsPolicy.class).stream()
+                        .findAny()
+                        .map(any -> ModelErrors.INSTANCE));
         filters.perPolicy(
                 Stage.MODELS,
                 ModelsPolicy.class,

@@ -20,6 +20,14 @@ public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBo
      */
     public record Provider(String upstream, Optional<String> model, Optional<String> basePath) {}
 
+    @Override
+    public List<String> upstreams() {
+        return routes.values().values().stream()
+                .flatMap(List::stream)
+                .map(Provider::upstream)
+                .toList();
+    }
+
     static ModelsPolicy read(String name, MappingReader fields) {
         Map<String, List<Provider>> routes = new HashMap<>();
         fields.items("routes", ROUTE, (item, at) -> {

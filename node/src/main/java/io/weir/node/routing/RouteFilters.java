@@ -29,7 +29,8 @@ record RouteFilters(
         List<String> behind)
         implements CoreModule.CoreRoute {
 
-    List<String> policiesAt(Stage stage) {
+    @Override
+    public List<String> policiesAt(Stage stage) {
         if (stage == Stage.BACKEND_TRANSFORM) {
             return behind;
         }

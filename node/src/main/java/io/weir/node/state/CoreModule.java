@@ -61,6 +61,9 @@ public interface CoreModule extends PolicyModule {
     interface CoreRoute {
         List<String> policies();
 
+        /** With those of the backend's version, from the stage on at which they apply too. */
+        List<String> policiesAt(Stage stage);
+
         /** Empty for any. */
         List<String> hosts();
 

@@ -311,6 +311,28 @@ class BudgetOnTheWireTest {
     }
 
     @Test
+    void noOtherProviderIsTriedForAClientThatHasLeft() {
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        try (TestBackend first = TestBackend.playing(connection -> {
+                    connection.request();
+                    left.join();
+                    connection.write(response(500, "", "{}")).waitForTheEnd();
+                });
+                TestBackend second = backend(200, "", USAGE);
+                TestGateway gateway = gateway(first.address(), second.address(), "own, providers")) {
+            WireClient client = send(gateway.client(), CHAT, ASK);
+            Await.until(() -> "the request is sent", () -> !first.requests().isEmpty());
+            client.reset();
+            Await.until(() -> "the client is gone", () -> gateway.connections() == 0);
+            left.complete(null);
+
+            Await.until(() -> "the request is logged", () -> gateway.ended().size() == 1);
+            assertThat(second.requests()).isEmpty();
+            awaitCharged(0);
+        }
+    }
+
+    @Test
     void anUnreachableProviderCostsNothing() {
         try (TestBackend second = backend(200, "", USAGE);
                 TestGateway gateway =

@@ -60,7 +60,6 @@ class CostBoundTest {
             CHAT      | 'tools':[{'type':'function','function':{'parameters':{'type':'object'}}}]                  |                      |
             CHAT      | 'messages':[{'role':'user','content':[{'type':'image_url','image_url':{'url':'x'}}]}]      | image_url            |
             CHAT      | 'messages':[{'role':'user','content':[{'type':'text','Type':'input_audio'}]}]              | input_audio          | input_audio
-            CHAT      | 'Max_Tokens':99999                                                                         | Max_Tokens           | Max_Tokens
             CHAT      | 'n_predict':-1                                                                             | n_predict            | n_predict
             CHAT      | 'service_tier':'priority'                                                                  | service_tier         | service_tier
             CHAT      | 'modalities':['audio','text']                                                              | modalities           | modalities
@@ -98,6 +97,8 @@ class CostBoundTest {
                 "{'model':'m'}{}",
                 "{'model':'m','model':'n'}",
                 "{'model':'m','MODEL':'n'}",
+                "{'model':'m','MAX_TOKENS':null}",
+                "{'model':'m','max_tokenſ':null}",
                 "{'model':'m','max_tokens':-1}",
                 "{'model':'m','max_tokens':'9'}",
                 "{'model':'m','n':1e3}",

@@ -3,6 +3,7 @@ package io.weir.node.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.change.AffectedRoutes;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.state.Limiter.Limiters;
@@ -89,6 +90,34 @@ class PlansTest {
                 assertThat(statuses(client, "/orders", 1)).containsExactly(403);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            requests: 3  | requests: 4  | model orders
+            lifetime: 5m | lifetime: 6m | token
+            b:1          | b:2          | routed
+            """)
+    void aChangeAffectsTheRoutesThatDependOnIt(String from, String to, String routes) {
+        String before = DOCUMENT.formatted("a:1", Sha256.hex("k"))
+                .replace(
+                        "] }]\npolicies:\n",
+                        "] }, { name: b, endpoints: [\"b:1\"] }]\npolicies:\n  - { name: m, models: { routes: [{ model: m, to: b }] } }\n")
+                .replace(
+                        "plans:\n",
+                        """
+                          - { name: routed, match: { path: /routed }, policies: [m], to: u }
+                          - { name: token, match: { path: /token }, token-endpoint: { issuer: "https://example.com", lifetime: 5m } }
+                        plans:
+                        """);
+
+        assertThat(AffectedRoutes.between(
+                        ConfigReader.read(before, "a.yaml").orThrow(),
+                        ConfigReader.read(before.replace(from, to), "a.yaml").orThrow()))
+                .containsExactly(routes.split(" "));
     }
 
     @ParameterizedTest

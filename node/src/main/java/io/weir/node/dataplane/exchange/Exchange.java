@@ -541,7 +541,7 @@ public final class Exchange {
                 && problem.status() > 501
                 && !problem.equals(DataPlaneProblems.TOTAL_TIMEOUT)
                 && !problem.equals(DataPlaneProblems.LOW_MEMORY)
-                && context.failover.triesAnother(null);
+                && context.failsOver(null);
     }
 
     /** Keeps only what forwarding needs. A stream may outlast many revisions, and each may fill much of the heap. */
@@ -788,7 +788,7 @@ public final class Exchange {
                 && forwarding.isReceiving()
                 && !traffic.isAborted()) {
             client = new DiscardingClientStream(this, client(), traffic.abandoned);
-            forwarding.onClientWritable();
+            forwarding.onClientReplaced();
             return;
         }
         record.stalled = at == Phase.RESPOND && forwarding.isStalled();
@@ -812,7 +812,11 @@ public final class Exchange {
 
     /** Whether neither a client nor an observer needs the rest of the response. */
     boolean isUnneeded() {
-        return client() instanceof DiscardingClientStream && !isNeededByOthers() && !response.isMeteredWithoutClient();
+        return isOnlyMetered() && !response.isMeteredWithoutClient();
+    }
+
+    boolean isOnlyMetered() {
+        return client() instanceof DiscardingClientStream && !isNeededByOthers();
     }
 
     void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {

@@ -66,10 +66,11 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Nullable
     Failover failover;
 
-    /** Where a failover goes on: the filter, and the length of the added response headers. */
+    /** Where a failover goes on: the filter, the length of the added response headers, and the number of slots. */
     int failoverFilter;
 
-    int failoverHeaders;
+    private int failoverHeaders;
+    private int failoverSlots;
     long extraWaitNanos;
     long tunnelIdleNanos;
     long tunnelLifetimeNanos;
@@ -493,6 +494,12 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         failover = next;
         failoverFilter = exchange.currentFilter();
         failoverHeaders = exchange.response.extraLength();
+        failoverSlots = slots.size();
+    }
+
+    /** Whether another upstream is to be tried. Not for a client that has left. */
+    boolean failsOver(@Nullable ParsedResponse head) {
+        return failover != null && failover.triesAnother(head) && !exchange.isOnlyMetered();
     }
 
     /** Forgets what was decided for the upstream that has failed. */
@@ -501,6 +508,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         denied = null;
         stuckTo = null;
         timesSentElsewhere = timesSent;
+        slots.releaseFrom(failoverSlots);
         exchange.response.startOver(failoverHeaders);
     }
 }

@@ -86,6 +86,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     private long endBefore;
     private long attemptEndsBefore;
+    private long deadlineNanos;
     /** How late the loop had been in total when the attempt began. */
     private long postponedBeforeNanos;
     /** What remains of the connect timeout after the time for a failover. */
@@ -298,6 +299,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     /** Capped by the overall exchange deadline. */
     void setDeadline(long nanos) {
+        deadlineNanos = nanos;
         exchange.client().setDeadline(Math.min(nanos, endBefore));
     }
 
@@ -571,7 +573,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             retry();
             return;
         }
-        if (exchange.context.failover != null && head.status() >= 400 && exchange.context.failover.triesAnother(head)) {
+        if (head.status() >= 400 && exchange.context.failsOver(head)) {
             replaced(head.status(), ended);
             exchange.failOver();
             return;
@@ -759,6 +761,14 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         responded(exchange.record.status);
         leave();
         exchange.end(exchange.keepAlive(), !exchange.bodyReader().ended());
+    }
+
+    /** The client has left, and its timer with it. */
+    void onClientReplaced() {
+        setDeadline(deadlineNanos);
+        if (exchange.phase() == Phase.RESPOND) {
+            onClientWritable();
+        }
     }
 
     void onClientWritable() {

@@ -16,6 +16,17 @@ final class HeldSlots {
         slots.add(slot);
     }
 
+    int size() {
+        return slots.size();
+    }
+
+    /** Releases the later ones, without a measurement. */
+    void releaseFrom(int first) {
+        while (slots.size() > first) {
+            slots.remove(slots.size() - 1).release(0, Slot.NO_LATENCY);
+        }
+    }
+
     void release(ExchangeRecord record, long bodyBytes) {
         if (slots.isEmpty()) {
             return;

@@ -33,6 +33,9 @@ public final class SumAccount {
     final Deque<SumLedger.Waiter> waiters = new ArrayDeque<>(1);
     final List<Consumer<Boolean>> flushes = new ArrayList<>(0);
 
+    /** Refunds that go straight back to the log. As credit, they could be used above a ceiling that was lowered. */
+    long returning;
+
     /** The credit was granted under this ceiling. */
     volatile long ceiling;
 

@@ -167,7 +167,8 @@ public final class SumLedger {
     public void settle(SumKey key, long reserved, long amount, Consumer<Boolean> stored) {
         SumAccount account = accounts.computeIfAbsent(key, SumAccount::new);
         account.flushes.add(stored);
-        book(account, reserved, amount);
+        account.returning += Math.max(0, reserved - amount);
+        book(account, Math.min(reserved, amount), amount);
     }
 
     /** Returns all credit, and takes no more. */
@@ -273,7 +274,8 @@ public final class SumLedger {
         long kept = waiters.isEmpty() ? account.target : 0;
         long before = account.credit.getAndUpdate(left -> Math.max(0, Math.min(left, kept)));
         long held = Math.max(0, Math.min(before, kept));
-        long returned = before - held;
+        long returned = before - held + account.returning;
+        account.returning = 0;
         claims.add(new Claim(account.key, Count.TAKEN, -returned, UNLIMITED));
         for (Waiter waiter : waiters) {
             account.ceiling = waiter.ceiling;

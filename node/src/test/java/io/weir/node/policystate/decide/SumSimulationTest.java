@@ -173,6 +173,24 @@ class SumSimulationTest {
     }
 
     @Test
+    void aRefundIsNotUsedAboveALoweredCeiling() {
+        Simulation simulation = new Simulation(1, false);
+        SumLedger node = simulation.nodes[0];
+        List<SumLedger.Decision> decisions = new ArrayList<>();
+        simulation.counts[0] = 100;
+        node.reserve(KEY, 5, 150, simulation.now, decisions::add);
+        simulation.after(100, () -> node.reserve(KEY, 1, 50, simulation.now, decisions::add));
+        simulation.after(500, () -> {
+            node.settle(KEY, 5, 1, stored -> {});
+            assertThat(node.tryReserve(KEY, 1, 50, simulation.now)).isFalse();
+        });
+        simulation.run(0, 0);
+
+        assertThat(decisions).containsExactly(SumLedger.Decision.RESERVED, SumLedger.Decision.DENIED);
+        assertThat(simulation.counts[0]).isEqualTo(101);
+    }
+
+    @Test
     void creditOfAHigherCeilingIsNotUsed() {
         Simulation simulation = new Simulation(1, false);
         SumLedger node = simulation.nodes[0];
