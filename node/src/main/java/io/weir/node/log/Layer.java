@@ -80,6 +80,11 @@ final class Layer {
             return Row.field(page, Row.end(page, offset(address)));
         }
 
+        boolean isRemoved(int address) {
+            byte[] page = page(address);
+            return Row.length(page, Row.end(page, offset(address))) == 0;
+        }
+
         Row row(int address) {
             return new Row(Row.field(page(address), offset(address)), value(address));
         }
@@ -185,16 +190,18 @@ final class Layer {
         return all;
     }
 
-    /** Any thread. Passes on the rows between two keys, in no order. The last key may be null, and may fall meanwhile. */
-    void forEach(byte[] from, Supplier<byte @Nullable []> last, Consumer<Row> to) {
+    /** Any thread. Passes on the rows between two keys that are not removed, in no order. The last key may be null, and may fall meanwhile. */
+    void forEachPresent(byte[] from, Supplier<byte @Nullable []> last, Consumer<Row> to) {
         Store now = store;
-        now.addresses().forEach(address -> {
-            byte[] until = last.get();
-            if (now.compare(address, from, 0, from.length) >= 0
-                    && (until == null || now.compare(address, until, 0, until.length) <= 0)) {
-                to.accept(now.row(address));
+        for (int slot = 0; slot < now.slots.length(); slot++) {
+            int address = now.slots.get(slot);
+            if (address != FREE && !now.isRemoved(address) && now.compare(address, from, 0, from.length) >= 0) {
+                byte[] until = last.get();
+                if (until == null || now.compare(address, until, 0, until.length) <= 0) {
+                    to.accept(now.row(address));
+                }
             }
-        });
+        }
     }
 
     /** Any thread, once it is closed. Each row is made when it is read. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
  * changes it; any may read it.
  */
 final class LayeredTable implements Table {
+    private static final int MAX_PAGE_ROWS = 2_000;
+
     final TableDisk.Base base;
     private final Table below;
 
@@ -41,28 +44,15 @@ final class LayeredTable implements Table {
 
     @Override
     public List<Row> scan(byte[] from, int limit) {
-        List<Row> found = new ArrayList<>();
-        for (byte[] next = from; found.size() < limit; ) {
-            List<Row> page = withRemoved(next, limit);
-            page.stream()
-                    .filter(row -> row.value().length > 0)
-                    .limit(limit - found.size())
-                    .forEach(found::add);
-            if (page.size() < limit) {
-                break;
-            }
-            next = page.get(limit - 1).nextKey();
-        }
-        return found;
-    }
-
-    private List<Row> withRemoved(byte[] from, int limit) {
         List<Layer> all = layers; // before the base, which may take over a layer meanwhile
         NavigableMap<byte[], byte[]> page = new TreeMap<>(Arrays::compareUnsigned);
-        below.scan(from, limit).forEach(row -> page.put(row.key(), row.value()));
-        for (int i = all.size() - 1; i >= 0; i--) {
-            all.get(i).forEach(from, () -> page.size() < limit ? null : page.lastKey(), row -> {
-                page.put(row.key(), row.value());
+        scanBase(all, from, limit, page);
+        for (int i = 0; i < all.size(); i++) {
+            List<Layer> newer = all.subList(0, i);
+            all.get(i).forEachPresent(from, () -> page.size() < limit ? null : page.lastKey(), row -> {
+                if (isCurrent(newer, row)) {
+                    page.put(row.key(), row.value());
+                }
                 if (page.size() > limit) {
                     page.pollLastEntry();
                 }
@@ -71,6 +61,39 @@ final class LayeredTable implements Table {
         return page.entrySet().stream()
                 .map(row -> new Row(row.getKey(), row.getValue()))
                 .toList();
+    }
+
+    /** Each layer is read once, however many rows were removed: in a queue, that may be nearly all. */
+    private void scanBase(List<Layer> all, byte[] from, int limit, Map<byte[], byte[]> page) {
+        byte[] next = from;
+        for (int size = limit; page.size() < limit; size = Math.max(limit, Math.min(2 * size, MAX_PAGE_ROWS))) {
+            List<Row> rows = below.scan(next, size);
+            for (int i = 0; i < rows.size() && page.size() < limit; i++) {
+                Row row = rows.get(i);
+                byte[] value = changed(all, row.key(), row.value());
+                if (value.length > 0) {
+                    page.put(row.key(), value);
+                }
+            }
+            if (rows.size() < size) {
+                return;
+            }
+            next = rows.get(size - 1).nextKey();
+        }
+    }
+
+    private static boolean isCurrent(List<Layer> newer, Row row) {
+        return newer.stream().allMatch(layer -> layer.get(row.key()) == null);
+    }
+
+    private static byte[] changed(List<Layer> all, byte[] key, byte[] unchanged) {
+        for (int i = 0; i < all.size(); i++) {
+            byte[] value = all.get(i).get(key);
+            if (value != null) {
+                return value;
+            }
+        }
+        return unchanged;
     }
 
     void put(byte[] key, byte[] value) {
