@@ -2,19 +2,50 @@ package io.weir.config.change;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Each plan of a policy's quota has counts of its own, so a consumer who moves to another gets a new one. Pure. */
+/** Warns of the effects of changed plans. Each plan of a policy's quota has counts of its own, so a consumer who moves gets a new one. Pure. */
 public final class PlanChanges {
     private static final int MAX = 10;
 
     private PlanChanges() {}
 
     public static List<String> warnings(GatewayConfig before, GatewayConfig after) {
+        return Stream.of(ofRoutes(before, after), ofRemoved(before, after), ofConsumers(before, after))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<String> ofRoutes(GatewayConfig before, GatewayConfig after) {
+        if (before.plans().isEmpty()) {
+            return List.of();
+        }
+        Map<String, List<String>> earlier = before.policiesByRoute();
+        return after.policiesByRoute().entrySet().stream()
+                .filter(route -> earlier.getOrDefault(route.getKey(), List.of()).contains(Plan.POLICY)
+                        && !route.getValue().contains(Plan.POLICY))
+                .map(
+                        route -> "the route " + route.getKey()
+                                + " is in no plan any more, so consumers can use it whatever their plan, and without its limits")
+                .sorted()
+                .limit(MAX)
+                .toList();
+    }
+
+    private static List<String> ofRemoved(GatewayConfig before, GatewayConfig after) {
+        return before.plans().stream()
+                .filter(plan -> after.plan(plan.name()).isEmpty())
+                .map(plan -> "consumers with the plan " + plan.name() + " lose its routes; weir consumer export --plan "
+                        + plan.name() + " lists the stored ones")
+                .toList();
+    }
+
+    private static List<String> ofConsumers(GatewayConfig before, GatewayConfig after) {
         List<Policy.RateLimit> limits = after.policies().stream()
                 .flatMap(policy -> policy instanceof Policy.RateLimit limit
                                 && !limit.plans().isEmpty()

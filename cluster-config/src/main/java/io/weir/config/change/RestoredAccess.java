@@ -3,6 +3,7 @@ package io.weir.config.change;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -75,7 +76,9 @@ public final class RestoredAccess {
         });
         Map<String, Set<String>> guarded = guardsByRoute(live);
         guardsByRoute(next).forEach((route, remaining) -> guarded.getOrDefault(route, Set.of()).stream()
-                .filter(policy -> !remaining.contains(policy))
+                // The access rule of plans has their names in its own.
+                .filter(policy ->
+                        !remaining.contains(policy) && !(Policy.isImplied(policy) && remaining.contains(Plan.POLICY)))
                 .sorted()
                 .reduce((one, other) -> one + ", " + other)
                 .ifPresent(lost -> open(new Grant(

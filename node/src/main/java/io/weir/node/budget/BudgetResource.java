@@ -2,6 +2,7 @@ package io.weir.node.budget;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.admin.AdminException;
@@ -136,6 +137,13 @@ final class BudgetResource implements AdminExtension {
     }
 
     private BudgetPolicy named(String name, String key) {
+        if (name.equals(Plan.POLICY)
+                && all(key).noneMatch(policy -> policy.name().equals(name))) {
+            throw AdminException.badRequest(
+                    "key",
+                    "There is no consumer \"" + key + "\" whose plan has a budget.",
+                    "the name of such a consumer");
+        }
         return all(key).filter(policy -> policy.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> AdminException.unknown(

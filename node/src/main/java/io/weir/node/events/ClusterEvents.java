@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +34,10 @@ import org.slf4j.LoggerFactory;
 /** Runs the feed and the deliveries on the node that leads. Without {@code webhooks}, nothing runs and nothing is sent. Thread-safe. */
 public final class ClusterEvents implements EventReports {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEvents.class);
-    private static final Duration INTERVAL = Duration.ofMillis(20);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
     private static final Duration MAX_SLEEP = Duration.ofDays(1);
+    private static final Duration LATE = Duration.ofMinutes(1);
     private static final int MAX_COUNTED = 100;
 
     private final ActorSystem<?> system;
@@ -131,9 +133,8 @@ public final class ClusterEvents implements EventReports {
                         receiver.name(), this::queue)
                 .wake());
         if (cleanedRevision != snapshot.revision()) {
-            boolean found = ReceiverQueue.forgetOthers(log, receivers);
-            cleanedRevision = found ? 0 : snapshot.revision();
-            more |= found;
+            ReceiverQueue.forgetOthers(log, receivers);
+            cleanedRevision = snapshot.revision();
         }
         if (sweptDay != now.getEpochSecond() / MAX_SLEEP.toSeconds()) {
             sweptDay = now.getEpochSecond() / MAX_SLEEP.toSeconds();
@@ -143,7 +144,7 @@ public final class ClusterEvents implements EventReports {
     }
 
     private Loop queue(String name) {
-        ReceiverQueue queue = new ReceiverQueue(log, sender, clock);
+        ReceiverQueue queue = new ReceiverQueue(name, log, sender, clock);
         return new Loop("webhooks", () -> receivers().stream()
                 .filter(receiver ->
                         receiver.name().equals(name) && receiver.url().isPresent())
@@ -174,21 +175,22 @@ public final class ClusterEvents implements EventReports {
 
     /** Events that have failed come after the new ones. */
     private CompletionStage<EventsReport.Webhook> state(String name) {
-        byte[] prefix = Delivery.prefix(name);
-        byte[] failed = Delivery.firstRetry(name);
+        String table = Delivery.table(name);
         return log.log()
-                .scan(Delivery.TABLE, prefix, MAX_COUNTED)
-                .thenCombine(log.log().scan(Delivery.TABLE, failed, 1), (rows, retried) -> {
-                    Optional<Delivery> first = retried.stream()
-                            .filter(row -> row.startsWith(prefix))
+                .scan(table, new byte[1], MAX_COUNTED)
+                .thenCombine(log.log().scan(table, Delivery.FIRST_RETRY, 1), (rows, retried) -> {
+                    Optional<Delivery> first = Stream.concat(
+                                    retried.stream(), rows.stream().limit(1))
                             .map(Delivery::of)
+                            .filter(delivery -> delivery.attempts() > 0 || delivery.isOlderThan(LATE, clock.millis()))
                             .findFirst();
                     return new EventsReport.Webhook(
                             name,
-                            (int) rows.stream()
-                                    .filter(row -> row.startsWith(prefix))
-                                    .count(),
-                            first.map(Delivery::problem).orElse(""),
+                            rows.size(),
+                            first.map(delivery -> delivery.attempts() > 0
+                                            ? delivery.problem()
+                                            : "events come faster than it takes them")
+                                    .orElse(""),
                             first.map(delivery ->
                                             delivery.event().path("timestamp").asText())
                                     .orElse(""));

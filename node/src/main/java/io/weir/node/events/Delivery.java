@@ -5,8 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.node.log.Row;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.time.Duration;
 
 /**
  * An event that one receiver has not accepted yet.
@@ -15,27 +14,23 @@ import java.util.Arrays;
  * @param problem of the last attempt
  */
 record Delivery(long dueMillis, long cursor, int attempts, String problem, JsonNode event) {
-    /** Part of the stored format: by receiver, due time and cursor. */
-    static final String TABLE = Outbox.PREFIX + "deliveries";
+    static final String TABLES = Outbox.PREFIX + "queue-";
 
-    private static final int PREFIX_BYTES = Long.BYTES;
+    /** The rows from this key on have failed before. */
+    static final byte[] FIRST_RETRY = ByteBuffer.allocate(Long.BYTES).putLong(1).array();
+
     private static final long FIRST_PAUSE_MILLIS = 5_000;
     private static final long MAX_PAUSE_MILLIS = 3_600_000;
 
-    /** Of the rows of one receiver. */
-    static byte[] prefix(String receiver) {
-        return Arrays.copyOf(Sha256.digest().digest(receiver.getBytes(StandardCharsets.UTF_8)), PREFIX_BYTES);
-    }
-
-    /** The first key after those with the prefix of this row. */
-    static byte[] nextReceiver(Row row) {
-        byte[] key = Arrays.copyOf(row.key(), PREFIX_BYTES + 1);
-        key[PREFIX_BYTES] = -1;
-        return key;
+    /** Part of the stored format: the rows of one receiver, by due time and cursor. Names of tables have no digits. */
+    static String table(String receiver) {
+        StringBuilder name = new StringBuilder(TABLES);
+        Sha256.hex(receiver).chars().limit(16).forEach(digit -> name.append((char) ('a' + Character.digit(digit, 16))));
+        return name.toString();
     }
 
     static Delivery of(Row row) {
-        ByteBuffer key = ByteBuffer.wrap(row.key()).position(PREFIX_BYTES);
+        ByteBuffer key = ByteBuffer.wrap(row.key());
         ObjectNode value = Event.parse(row.value());
         return new Delivery(
                 key.getLong(),
@@ -45,33 +40,28 @@ record Delivery(long dueMillis, long cursor, int attempts, String problem, JsonN
                 value.path("event"));
     }
 
-    Row row(String receiver) {
+    byte[] key() {
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(dueMillis)
+                .putLong(cursor)
+                .array();
+    }
+
+    Row row() {
         return new Row(
-                ByteBuffer.allocate(PREFIX_BYTES + 2 * Long.BYTES)
-                        .put(prefix(receiver))
-                        .putLong(dueMillis)
-                        .putLong(cursor)
-                        .array(),
+                key(),
                 Event.bytes(Event.object()
                         .put("attempts", attempts)
                         .put("problem", problem)
                         .set("event", event)));
     }
 
-    Row removal(String receiver) {
-        return new Row(row(receiver).key(), Row.NONE);
+    Row removal() {
+        return new Row(key(), Row.NONE);
     }
 
-    /** The key from which the events of a receiver have failed before. */
-    static byte[] firstRetry(String receiver) {
-        return ByteBuffer.allocate(PREFIX_BYTES + Long.BYTES)
-                .put(prefix(receiver))
-                .putLong(1)
-                .array();
-    }
-
-    boolean isExpired(long nowMillis) {
-        return nowMillis - cursor / 1000 > EventFeed.KEPT.toMillis();
+    boolean isOlderThan(Duration age, long nowMillis) {
+        return nowMillis - cursor / 1000 > age.toMillis();
     }
 
     /** The pause doubles. */

@@ -10,7 +10,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -26,9 +28,12 @@ final class EventFeed {
     /** The row with the last cursor and the last one that was deleted. It comes before all events. */
     private static final byte[] HEAD = {0};
 
-    private static final int BATCH = 200;
+    private static final int BATCH = 1_000;
 
     private final BlockingLog log;
+
+    /** No event before this cursor is known to be kept. */
+    private long firstKept;
 
     EventFeed(BlockingLog log) {
         this.log = log;
@@ -42,24 +47,27 @@ final class EventFeed {
         return ByteBuffer.wrap(row.key()).getLong(1);
     }
 
-    /** Returns whether there was anything to move. Blocks. */
+    /** Returns whether there is more to move. Blocks. */
     boolean advance(List<Webhook> receivers, Instant now) {
+        // First, so that the condition on it covers what is read next.
+        Row head = new Row(HEAD, log.get(TABLE, HEAD));
         List<Row> taken = log.scan(Outbox.TABLE, new byte[1], BATCH);
         if (taken.isEmpty()) {
             return false;
         }
-        Row head = new Row(HEAD, log.get(TABLE, HEAD));
         long[] cursors = Row.columns(head.value(), 2);
         List<Row> feed = new ArrayList<>();
         // Cursors follow the clock, so that they also rise in a cluster that was formed anew.
         long oldest = now.minus(KEPT).toEpochMilli() * 1000;
-        for (Row old : log.scan(TABLE, key(0), 2 * taken.size())) {
-            if (cursor(old) < oldest) {
-                feed.add(new Row(old.key(), Row.NONE));
-                cursors[1] = cursor(old);
+        for (Row old : oldest > firstKept ? log.scan(TABLE, key(cursors[1]), 2 * taken.size()) : List.<Row>of()) {
+            firstKept = cursor(old);
+            if (firstKept >= oldest) {
+                break;
             }
+            feed.add(new Row(old.key(), Row.NONE));
+            cursors[1] = firstKept;
         }
-        List<Row> deliveries = new ArrayList<>();
+        Map<String, List<Row>> deliveries = new HashMap<>();
         for (Row row : taken) {
             long cursor = Math.max(cursors[0] + 1, now.toEpochMilli() * 1000);
             cursors[0] = cursor;
@@ -68,19 +76,20 @@ final class EventFeed {
             receivers.stream()
                     .filter(receiver -> receiver.url().isPresent()
                             && receiver.takes(event.path("type").asText()))
-                    .forEach(receiver -> deliveries.add(new Delivery(0, cursor, 0, "", event).row(receiver.name())));
+                    .forEach(receiver -> deliveries
+                            .computeIfAbsent(receiver.name(), any -> new ArrayList<>())
+                            .add(new Delivery(0, cursor, 0, "", event).row()));
         }
         feed.add(new Row(HEAD, Row.counts(cursors)));
-        log.write(Command.of(
-                Rows.of(Outbox.TABLE, Rows.Op.EXPECT, taken),
+        List<Rows> parts = new ArrayList<>(List.of(
                 Rows.of(TABLE, Rows.Op.EXPECT, List.of(head)),
                 Rows.of(
                         Outbox.TABLE,
                         Rows.Op.PUT,
                         taken.stream().map(row -> new Row(row.key(), Row.NONE)).toList()),
-                Rows.of(TABLE, Rows.Op.PUT, feed),
-                Rows.of(Delivery.TABLE, Rows.Op.PUT, deliveries)));
-        return true;
+                Rows.of(TABLE, Rows.Op.PUT, feed)));
+        deliveries.forEach((receiver, rows) -> parts.add(Rows.of(Delivery.table(receiver), Rows.Op.PUT, rows)));
+        return !log.write(new Command(List.of(), List.of(), parts)) || taken.size() == BATCH;
     }
 
     /** @param after 0 for the oldest that are kept */

@@ -38,6 +38,7 @@ public final class Outbox {
     private final LongSupplier position;
     private final InstantSource clock;
     private final AtomicLong made = new AtomicLong();
+    private final UUID run = UUID.randomUUID();
 
     /** @param position of this node in the log. It orders the events of nodes whose clocks differ */
     Outbox(Supplier<List<Webhook>> receivers, LongSupplier position, InstantSource clock) {
@@ -73,17 +74,19 @@ public final class Outbox {
         }
         return new Command(
                 command.conditions(),
-                Stream.concat(
-                                command.changes().stream(),
-                                Stream.of(Change.put(
-                                        SIGNAL, "signal", UUID.randomUUID().toString())))
+                Stream.concat(command.changes().stream(), Stream.of(Change.put(SIGNAL, "signal", nextId().toString())))
                         .toList(),
                 Stream.concat(command.rows().stream(), Stream.of(Rows.of(TABLE, Rows.Op.PUT, rows)))
                         .toList());
     }
 
+    /** Without the lock and the reads of a secure generator, because event loops make events too. */
+    private UUID nextId() {
+        return new UUID(run.getMostSignificantBits(), run.getLeastSignificantBits() + made.incrementAndGet());
+    }
+
     private Row row(Event event) {
-        UUID id = UUID.randomUUID();
+        UUID id = nextId();
         Instant now = clock.instant();
         ObjectNode json = Event.object()
                 .put("id", "evt_" + id.toString().replace("-", ""))
@@ -94,7 +97,7 @@ public final class Outbox {
                 .putLong(position.getAsLong())
                 .putLong(now.toEpochMilli())
                 .putLong(made.incrementAndGet())
-                .putLong(id.getLeastSignificantBits());
+                .putLong(id.getMostSignificantBits());
         return new Row(key.array(), Event.bytes(json));
     }
 

@@ -7,7 +7,6 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.admin.Money;
 import java.time.Instant;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -57,8 +56,7 @@ final class ThresholdEvents implements Thresholds {
             writing.incrementAndGet();
             String text =
                     String.join("\n", type, mark.policy, mark.consumer, mark.route, mark.limit + " " + mark.periodEnd);
-            CompletableFuture.supplyAsync(() -> outbox.once(text, use.periodEnd(), new Event(type, data(use))))
-                    .thenCompose(command -> log.writeRows(command, ClusterLog.PATIENCE))
+            log.writeRows(outbox.once(text, use.periodEnd(), new Event(type, data(use))), ClusterLog.PATIENCE)
                     .whenComplete((done, failure) -> {
                         writing.decrementAndGet();
                         if (failure != null) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -75,13 +76,13 @@ record Account(Consumer consumer) {
     }
 
     /** Whether an operator has given it a plan that the portal does not offer. */
-    boolean isPlanFixed(List<String> offered) {
-        return !plan().isEmpty() && !offered.contains(plan());
+    boolean isPlanFixed(Predicate<String> fixed) {
+        return !plan().isEmpty() && fixed.test(plan());
     }
 
     /** Choosing the current plan withdraws a request. */
-    Account choose(Plan plan, List<String> offered, Instant now) {
-        requireFreeChoice(offered);
+    Account choose(Plan plan, Predicate<String> fixed, Instant now) {
+        requireFreeChoice(fixed);
         if (!plan.approval() || plan.name().equals(plan())) {
             return settled().withPlan(plan.name());
         }
@@ -91,14 +92,14 @@ record Account(Consumer consumer) {
     }
 
     /** Its keys go too, because routes outside of all plans might accept them. */
-    Account leave(List<String> offered) {
-        requireFreeChoice(offered);
+    Account leave(Predicate<String> fixed) {
+        requireFreeChoice(fixed);
         return settled().withPlan("").withKeys(Stream.empty());
     }
 
-    private void requireFreeChoice(List<String> offered) {
+    private void requireFreeChoice(Predicate<String> fixed) {
         requireEnabled();
-        if (isPlanFixed(offered)) {
+        if (isPlanFixed(fixed)) {
             throw Refusal.forbidden("The operator has set your plan. Please contact them to change it.");
         }
     }

@@ -37,6 +37,7 @@ final class Catalog {
 
     private final GatewayConfig configuration;
     private final List<Entry> entries = new ArrayList<>();
+    private final List<Entry> plainRoutes = new ArrayList<>();
     private final Map<String, Consumer> configured = new HashMap<>();
 
     /** The OpenAPI files, by the name of their policy. */
@@ -160,6 +161,9 @@ final class Catalog {
         if (!entry.plans.isEmpty() || entry.described().isPresent()) {
             entries.add(entry);
         }
+        if (version.isEmpty() && match.headers().isEmpty() && match.query().isEmpty()) {
+            plainRoutes.add(entry);
+        }
     }
 
     static List<String> segments(String path) {
@@ -222,6 +226,17 @@ final class Catalog {
         return plan(plan).isEmpty() ? List.of() : documents.computeIfAbsent(plan, this::describe);
     }
 
+    /** Adds the routes outside of the plan that may take some of the group's operations. */
+    private List<Entry> withRivals(List<Entry> group, String plan) {
+        Set<List<String>> hosts =
+                group.stream().map(entry -> entry.match.hosts()).collect(Collectors.toSet());
+        return Stream.concat(
+                        group.stream(),
+                        plainRoutes.stream()
+                                .filter(other -> !other.plans.contains(plan) && hosts.contains(other.match.hosts())))
+                .toList();
+    }
+
     private List<ApiDocument> describe(String plan) {
         Map<List<String>, List<Entry>> groups = new LinkedHashMap<>();
         entries.forEach(entry -> groups.computeIfAbsent(
@@ -241,7 +256,7 @@ final class Catalog {
                         .map(policy -> ApiDocument.of(
                                 Objects.requireNonNull(files.get(policy.name())),
                                 policy.apiDescription().orElseThrow().basePath(),
-                                group,
+                                withRivals(group, plan),
                                 plan))
                         .orElseGet(() -> ApiDocument.ofRoutes(group, plan)));
             }

@@ -186,7 +186,7 @@ final class PortalApi {
                 .put("email", account.fact(Account.EMAIL))
                 .put("name", account.fact(Account.NAME))
                 .put("disabled", account.consumer().disabled() || isRevoked(account))
-                .put("planFixed", account.isPlanFixed(portal.plans()))
+                .put("planFixed", account.isPlanFixed(this::isFixed))
                 .put("requested", account.requested().isEmpty() ? null : account.requested());
         json.set("plan", account.plan().isEmpty() ? JSON.nullNode() : plan(account.plan()));
         json.putNull("rejected");
@@ -235,7 +235,7 @@ final class PortalApi {
                 .filter(found -> name.isTextual() && portal.plans().contains(found.name()))
                 .orElseThrow(
                         () -> Refusal.invalid("\"plan\" must be one of " + String.join(", ", portal.plans()) + "."));
-        return change(call, account -> unrevoked(account).choose(plan, portal.plans(), now()))
+        return change(call, account -> unrevoked(account).choose(plan, this::isFixed, now()))
                 .thenApply(account -> reply(account.requested().isEmpty() ? 200 : 202, view(account)));
     }
 
@@ -243,7 +243,7 @@ final class PortalApi {
         if (!services.store.consumers().has(call.login.consumer())) {
             return ok(view(account(call)));
         }
-        return change(call, account -> unrevoked(account).leave(portal.plans()))
+        return change(call, account -> unrevoked(account).leave(this::isFixed))
                 .thenApply(account -> reply(200, view(account)));
     }
 
@@ -370,5 +370,10 @@ final class PortalApi {
             throw Refusal.notFound("The plan has no such API.");
         }
         return ok(documents.get(index).download(origins(call)));
+    }
+
+    /** The customers of a plan that was removed may choose another. */
+    private boolean isFixed(String plan) {
+        return !portal.plans().contains(plan) && catalog.plan(plan).isPresent();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.change.AffectedRoutes;
+import io.weir.config.change.PlanChanges;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.state.Limiter.Limiters;
@@ -90,6 +91,19 @@ class PlansTest {
                 assertThat(statuses(client, "/orders", 1)).containsExactly(403);
             }
         }
+    }
+
+    @Test
+    void warnsOfARouteThatLeavesItsLastPlan() {
+        String before = DOCUMENT.formatted("a:1", Sha256.hex("k"));
+        String after = before.replaceFirst(".*name: gold.*\\n", "");
+
+        assertThat(PlanChanges.warnings(
+                        ConfigReader.read(before, "a.yaml").orThrow(),
+                        ConfigReader.read(after, "a.yaml").orThrow()))
+                .satisfiesExactly(
+                        route -> assertThat(route).startsWith("the route model is in no plan any more"),
+                        plan -> assertThat(plan).startsWith("consumers with the plan gold lose"));
     }
 
     @ParameterizedTest

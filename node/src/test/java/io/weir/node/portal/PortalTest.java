@@ -89,6 +89,8 @@ class PortalTest {
                         put:
                           requestBody: { content: { application/json: { schema: { $ref: "#/components/schemas/Order" } } } }
                           responses: { "200": { description: ok } }
+                      /orders/new:
+                        get: { responses: { "200": { description: ok } } }
                       /orders/all:
                         get: { responses: { "200": { description: ok, content: { text/csv: { schema: { $ref: "#/components/schemas/Export" } } } } } }
                     components:
@@ -98,6 +100,7 @@ class PortalTest {
             routes:
               - { name: orders, match: { path: /v1/** }, policies: [keys, described], to: u }
               - { name: export, match: { path: /v1/orders/all }, policies: [keys, described], to: u }
+              - { name: later, match: { path: /v1/orders/new }, respond: { status: 501 } }
               - { name: internal, match: { path: /internal }, policies: [keys], to: u }
               - { name: members, match: { path: /members }, policies: [keys, anybody], to: u }
               - name: portal

@@ -15,7 +15,7 @@ public record EventsReport(List<Object> events, String next, boolean gap) {
 
     /**
      * @param pending counted up to 100
-     * @param problem of the event that is tried again next, and {@code since} its time; both empty if none has failed
+     * @param problem of the event that is tried again next, and {@code since} its time; both empty if none has failed or is late
      */
     public record Webhook(String name, int pending, String problem, String since) {}
 }

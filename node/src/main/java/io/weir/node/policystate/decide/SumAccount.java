@@ -86,6 +86,7 @@ public final class SumAccount {
     long wantedCredit(int members) {
         long share = limit(ceiling) / CREDIT_DIVISOR / Math.max(1, members);
         long wanted = lastAmount > share / CREDIT_IN_RESERVATIONS ? share : lastAmount * CREDIT_IN_RESERVATIONS;
-        return wanted > creditLimit() - seen.sum.taken() ? 0 : wanted;
+        // Credit that covers no reservation would only be missing elsewhere.
+        return lastAmount > share || wanted > creditLimit() - seen.sum.taken() ? 0 : wanted;
     }
 }

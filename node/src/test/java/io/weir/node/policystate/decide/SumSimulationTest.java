@@ -66,7 +66,9 @@ class SumSimulationTest {
                 node.tick(now, true);
                 advance(node);
             }
-            if (clients > 0 && now < 600_000 * MILLIS || !Stream.of(nodes).allMatch(SumLedger::isIdle)) {
+            if (now < 1_000 * MILLIS
+                    || clients > 0 && now < 600_000 * MILLIS
+                    || !Stream.of(nodes).allMatch(SumLedger::isIdle)) {
                 after(50, this::tick);
             }
         }
@@ -170,6 +172,20 @@ class SumSimulationTest {
         simulation.run(20, 100);
 
         assertThat(simulation.waits).isLessThan(simulation.requests / 10);
+    }
+
+    @Test
+    void largeReservationsLeaveNoCreditThatKeepsOutTheLastOne() {
+        Simulation simulation = new Simulation(1, false);
+        List<SumLedger.Decision> decisions = new ArrayList<>();
+        IntStream.range(0, 5)
+                .forEach(i -> simulation.after(
+                        200L * i + 1,
+                        () -> simulation.nodes[i % 3].reserve(
+                                KEY, CEILING / 5, CEILING, simulation.now, decisions::add)));
+        simulation.run(0, 0);
+
+        assertThat(decisions).hasSize(5).containsOnly(SumLedger.Decision.RESERVED);
     }
 
     @Test
