@@ -42,6 +42,8 @@ final class Sabotage {
         secretly(run, "PATCH", "policies/calm", "{\"rate-limit\": {\"rate\": \"1/s\"}}");
         secretly(run, "PATCH", "upstreams/slots", "{\"limits\": {\"concurrency\": " + (LimitChecks.SLOTS + 1) + "}}");
         secretly(run, "PATCH", "upstreams/session", "{\"sticky\": null}");
+        secretly(run, "PATCH", "routes/once", "{\"policies\": null}");
+        secretly(run, "PATCH", "routes/budget", "{\"policies\": null}");
         // Its requests are then counted for another route.
         secretly(
                 run,
