@@ -137,16 +137,16 @@ final class BudgetResource implements AdminExtension {
     }
 
     private BudgetPolicy named(String name, String key) {
-        if (name.equals(Plan.POLICY)
-                && all(key).noneMatch(policy -> policy.name().equals(name))) {
+        List<BudgetPolicy> all = all(key).toList();
+        Optional<BudgetPolicy> found =
+                all.stream().filter(policy -> policy.name().equals(name)).findFirst();
+        if (found.isEmpty() && name.equals(Plan.POLICY)) {
             throw AdminException.badRequest(
                     "key",
                     "There is no consumer \"" + key + "\" whose plan has a budget.",
                     "the name of such a consumer");
         }
-        return all(key).filter(policy -> policy.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> AdminException.unknown(
-                        "policy", "budget", name, all(key).map(Policy::name), "the name of a budget policy"));
+        return found.orElseThrow(() -> AdminException.unknown(
+                "policy", "budget", name, all.stream().map(Policy::name), "the name of a budget policy"));
     }
 }

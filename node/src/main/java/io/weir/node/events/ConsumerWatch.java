@@ -24,7 +24,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -133,27 +132,28 @@ public final class ConsumerWatch implements ConsumerStore.Observer {
                     || base.value().length == 0
                     || log.write(Command.of(Rows.of(CONFIGURED, Rows.Op.DROP, List.of())));
         }
-        Map<ByteBuffer, byte[]> before = new LinkedHashMap<>();
-        log.forEach(CONFIGURED, new byte[] {1}, row -> before.put(ByteBuffer.wrap(row.key()), row.value()));
+        Map<ByteBuffer, Row> before = new LinkedHashMap<>();
+        log.forEach(CONFIGURED, new byte[] {1}, row -> before.put(ByteBuffer.wrap(row.key()), row));
         List<Row> expected = new ArrayList<>(List.of(base));
         List<Row> puts = new ArrayList<>(List.of(new Row(REVISION, Row.counts(revision))));
         List<Event> events = new ArrayList<>();
         for (Consumer consumer : consumers) {
             byte[] key = RowNames.bounded(consumer.name()).getBytes(StandardCharsets.UTF_8);
-            byte[] old = Objects.requireNonNullElse(before.remove(ByteBuffer.wrap(key)), Row.NONE);
+            Row known = before.remove(ByteBuffer.wrap(key));
+            byte[] old = known == null ? Row.NONE : known.value();
             ObjectNode state = ConsumerEvents.state(consumer);
-            if (!Arrays.equals(old, Event.bytes(state))) {
+            byte[] stateBytes = Event.bytes(state);
+            if (!Arrays.equals(old, stateBytes)) {
                 expected.add(new Row(key, old));
-                puts.add(new Row(key, Event.bytes(state)));
+                puts.add(new Row(key, stateBytes));
                 events.addAll(
                         ConsumerEvents.between(old.length == 0 ? MissingNode.getInstance() : Event.parse(old), state));
             }
         }
-        before.forEach((key, old) -> {
-            Row row = new Row(bytes(key), old);
+        before.values().forEach(row -> {
             expected.add(row);
             puts.add(new Row(row.key(), Row.NONE));
-            ObjectNode state = Event.parse(old);
+            ObjectNode state = Event.parse(row.value());
             // One that has moved to the stored consumers still exists.
             if (!stored.has(state.at("/consumer/name").asText())) {
                 events.addAll(ConsumerEvents.between(state, MissingNode.getInstance()));
@@ -166,12 +166,6 @@ public final class ConsumerWatch implements ConsumerStore.Observer {
         compared = same || log.write(outbox.with(command, first ? List.of() : events, false)) ? consumers : null;
         comparedRevision = same ? Row.count(base.value()) : revision;
         return compared != null;
-    }
-
-    private static byte[] bytes(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.duplicate().get(bytes);
-        return bytes;
     }
 
     /** Announces the keys that expire soon. Returns when the next one is due. Blocks. */

@@ -34,6 +34,10 @@ public final class Outbox {
     /** Its one entry changes with each command that gives the feed work. */
     public static final String SIGNAL = "events";
 
+    private static final List<String> CHANGES = Webhook.TYPES.stream()
+            .filter(type -> type.matches("(consumer|key)\\..*"))
+            .toList();
+
     private final Supplier<List<Webhook>> receivers;
     private final LongSupplier position;
     private final InstantSource clock;
@@ -58,9 +62,7 @@ public final class Outbox {
     }
 
     boolean takesChanges() {
-        return Webhook.TYPES.stream()
-                .filter(type -> type.matches("(consumer|key)\\..*"))
-                .anyMatch(this::takes);
+        return CHANGES.stream().anyMatch(this::takes);
     }
 
     /** @param wakes the feed has work even without an event */

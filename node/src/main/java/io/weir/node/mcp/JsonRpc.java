@@ -1,15 +1,14 @@
 package io.weir.node.mcp;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DenialFormat;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
-import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,6 @@ final class JsonRpc implements DenialFormat {
     private static final int PARSE_ERROR = -32700;
     private static final int INVALID_REQUEST = -32600;
     private static final int HEADER_MISMATCH = -32020;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final FilterContext exchange;
     private final @Nullable ResourceMetadata metadata;
@@ -64,7 +62,7 @@ final class JsonRpc implements DenialFormat {
     }
 
     byte[] error(Problem problem) {
-        ObjectNode response = JSON.createObjectNode().put("jsonrpc", "2.0");
+        ObjectNode response = JsonNodeFactory.instance.objectNode().put("jsonrpc", "2.0");
         if (id != null) {
             response.set("id", id);
         }
@@ -76,7 +74,7 @@ final class JsonRpc implements DenialFormat {
                 .putObject("data")
                 .put("type", "urn:weir:problem:" + problem.type())
                 .put("requestId", exchange.requestId());
-        return bytes(response);
+        return JsonBody.bytes(response);
     }
 
     /** MCP reserves the negative codes that JSON-RPC leaves to servers, so the others have their HTTP status. */
@@ -89,13 +87,5 @@ final class JsonRpc implements DenialFormat {
             return INVALID_REQUEST;
         }
         return type.equals(McpMessage.MISMATCH.type()) ? HEADER_MISMATCH : problem.status();
-    }
-
-    static byte[] bytes(JsonNode json) {
-        try {
-            return JSON.writeValueAsBytes(json);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.mcp;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
@@ -131,7 +132,7 @@ final class ResourceMetadata implements Filter {
             exchange.response().addHeader("Access-Control-Allow-Headers", "*");
             exchange.response().send(204, "", new byte[0]);
         } else if (method == Method.GET || method == Method.HEAD) {
-            exchange.response().send(200, JsonRpc.CONTENT_TYPE, JsonRpc.bytes(document(exchange)));
+            exchange.response().send(200, JsonRpc.CONTENT_TYPE, JsonBody.bytes(document(exchange)));
         } else {
             exchange.response().addHeader("Allow", "GET, HEAD, OPTIONS");
             exchange.deny(Problem.METHOD_NOT_ALLOWED);

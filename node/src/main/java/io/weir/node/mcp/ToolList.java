@@ -3,6 +3,7 @@ package io.weir.node.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import java.util.ArrayList;
@@ -93,6 +94,6 @@ final class ToolList {
                 result.put("cacheScope", "private");
             }
         }
-        return results.isEmpty() ? text : JsonRpc.bytes(tree.orElseThrow());
+        return results.isEmpty() ? text : JsonBody.bytes(tree.orElseThrow());
     }
 }
