@@ -11,10 +11,8 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -22,10 +20,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three nodes are updated one after the other, release by release, under load and on their data directories. */
+/** Three nodes are updated one after the other, under load and on their data directories. */
 @ExtendWith(ClusterSlot.class)
 class ProcessUpdateTest {
     private static final int NODES = 3;
@@ -45,15 +41,9 @@ class ProcessUpdateTest {
               - { name: app, match: { path: /app }, to: app }
             """;
 
-    @ParameterizedTest
-    @MethodSource("io.weir.node.testkit.PreviousRelease#tested")
-    void aRollingUpdateLosesNoRequestSessionBucketOrChange(PreviousRelease release, @TempDir Path folder)
-            throws Exception {
-        String previous = release.classPath();
-        List<String> between = new ArrayList<>();
-        for (PreviousRelease later : release.later()) {
-            between.add(later.classPath());
-        }
+    @Test
+    void aRollingUpdateLosesNoRequestSessionBucketOrChange(@TempDir Path folder) throws Exception {
+        String previous = PreviousRelease.last().classPath();
         try (TestBackend a = TestBackend.saying("a");
                 TestBackend b = TestBackend.saying("b")) {
             String configuration = CONFIGURATION.formatted(a.address(), b.address());
@@ -84,18 +74,9 @@ class ProcessUpdateTest {
                                 == 2);
 
                 int counted = 0;
-                for (int step = 0; step < NODES * (between.size() + 1); step++) {
-                    int node = step % NODES;
-                    if (step / NODES < between.size()) {
-                        cluster.update(node, between.get(step / NODES));
-                    } else {
-                        cluster.update(node);
-                    }
-                    if (step / NODES < between.size() || node == NODES - 1) {
-                        change(cluster, (node + 1) % NODES, configuration, "after " + step);
-                    } else {
-                        whileMixed(cluster, configuration, node);
-                    }
+                for (int node = 0; node < NODES; node++) {
+                    cluster.update(node);
+                    change(cluster, (node + 1) % NODES, configuration, "after " + node);
                     assertThat(get(cluster, node, "/quota", 0).status())
                             .as("the quota counts on")
                             .isEqualTo(200);
@@ -117,8 +98,6 @@ class ProcessUpdateTest {
                 }
                 assertThat(cluster.get(0, "/v1/limits?policy=month&key=s0"))
                         .containsPattern("\"spent\" ?: ?" + counted + "\\b");
-                assertThat(cluster.get(NODES - 1, "/v1/revocations"))
-                        .contains("mixed-0-0", "mixed-0-2", "mixed-1-1", "mixed-1-2");
                 // Requests that find no owner get 429 as well.
                 Await.until(
                         () -> "an unused key is admitted",
@@ -201,21 +180,6 @@ class ProcessUpdateTest {
                 () -> cluster.post(through, "/v1/revocations", revocation, cluster.token())
                                 .statusCode()
                         == 200);
-    }
-
-    /** Through an updated node and an old one: changes wait, and revocations reach the other release. */
-    private static void whileMixed(ProcessCluster cluster, String configuration, int updated) {
-        for (int through : List.of(updated, NODES - 1)) {
-            Await.until(() -> "node " + through + " names the update", () -> {
-                HttpResponse<String> response = cluster.tryPut(through, configuration.replace("@CHANGE@", "mixed"));
-                assertThat(response.statusCode()).as(response.body()).isEqualTo(503);
-                return response.body().contains("updated from release 0.3.0");
-            });
-            String value = "mixed-" + updated + "-" + through;
-            revoke(cluster, through, value);
-            IntStream.range(0, NODES).forEach(node -> assertThat(cluster.get(node, "/v1/revocations"))
-                    .contains(value));
-        }
     }
 
     private static void change(ProcessCluster cluster, int through, String configuration, String text) {

@@ -11,22 +11,30 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** An earlier release, compiled from the history of this repository against today's libraries. */
 public enum PreviousRelease {
-    V0_3_0("8905c4eb"),
-    V0_2_0("2b71537a");
+    V0_4_0("9ea6379e", "policy-api", "policies/*", "cli", "kubernetes", "importers"),
+    V0_3_0("8905c4eb", "policy-api", "policies/*", "cli", "kubernetes"),
+    V0_2_0("2b71537a", "policy-api", "policies/*", "cli");
 
-    private static final List<String> MODULES = List.of("protocols", "cluster-config", "policy-api", "cli", "node");
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private final String commit;
+    private final List<String> modules;
 
-    PreviousRelease(String commit) {
+    /** @param modules beside the three that every release has */
+    PreviousRelease(String commit, String... modules) {
         this.commit = commit;
+        this.modules = Stream.concat(Stream.of("protocols", "cluster-config", "node"), Stream.of(modules))
+                .toList();
+    }
+
+    /** The only release whose nodes can share a cluster with today's. */
+    public static PreviousRelease last() {
+        return values()[0];
     }
 
     /** The last release, and with {@code --long} all. */
@@ -34,16 +42,8 @@ public enum PreviousRelease {
         return Stream.of(values()).limit(Scale.of(1, values().length));
     }
 
-    /** The releases after this one, oldest first. */
-    public List<PreviousRelease> later() {
-        return Stream.of(values())
-                .takeWhile(release -> release != this)
-                .sorted(Comparator.reverseOrder())
-                .toList();
-    }
-
     private Path folder() {
-        return Path.of("target", "release-" + commit).toAbsolutePath();
+        return Path.of("target", "releases", commit).toAbsolutePath();
     }
 
     /** Its class path. Builds it at the first call in a checkout, and skips the test if the history is missing. */
@@ -61,8 +61,10 @@ public enum PreviousRelease {
             }
         }
         List<String> all = new ArrayList<>(List.of(folder().resolve("classes").toString()));
-        MODULES.forEach(module ->
-                all.add(folder().resolve(module + "/src/main/resources").toString()));
+        // Each module has its own file of the same name in META-INF/services.
+        try (Stream<Path> folders = Files.find(folder(), 5, (path, any) -> path.endsWith("src/main/resources"))) {
+            folders.map(Path::toString).sorted().forEach(all::add);
+        }
         all.addAll(libraries);
         return String.join(File.pathSeparator, all);
     }
@@ -71,7 +73,7 @@ public enum PreviousRelease {
         Files.createDirectories(folder());
         List<String> archive = new ArrayList<>(
                 List.of("git", "-C", ROOT.toString(), "archive", "-o", folder() + "/sources.tar", commit));
-        MODULES.forEach(module -> archive.add(module + "/src/main"));
+        modules.forEach(module -> archive.add(module + "/src/main/*"));
         assumeTrue(run(archive).isEmpty(), "the history of the repository lacks the release " + commit);
         assertThat(run(List.of("tar", "xf", "sources.tar"))).isEmpty();
         try (Stream<Path> files = Files.walk(folder())) {
