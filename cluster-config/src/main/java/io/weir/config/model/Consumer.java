@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An API client, identified by its credentials.
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param signatureKeys keys that verify its signed requests
  * @param externalId its id in another system
  * @param metadata JSON values
+ * @param id tells a stored consumer from earlier ones of its name. Empty if it is known by its name alone
  */
 public record Consumer(
         String name,
@@ -27,7 +29,62 @@ public record Consumer(
         List<SignatureKey> signatureKeys,
         Optional<String> externalId,
         boolean disabled,
-        Map<String, Object> metadata) {
+        Map<String, Object> metadata,
+        String id) {
+    /** Begins the names of the consumers that a portal makes. Digits of a hash of the login follow. */
+    public static final String SIGNED_UP_PREFIX = "portal-";
+
+    public static final int SIGNED_UP_DIGITS = 24;
+
+    /** Separates name and id in a {@link #key}. No consumer's name has it. */
+    public static final char ID_SEPARATOR = '\u001f';
+
+    private static final Pattern SIGNED_UP = Pattern.compile(SIGNED_UP_PREFIX + "[0-9a-f]{" + SIGNED_UP_DIGITS + "}");
+
+    /** Whether the consumer of this name has signed up itself. No change of a consumer can alter that, since its name is fixed. */
+    public static boolean hasSignedUp(String name) {
+        return name.startsWith(SIGNED_UP_PREFIX) && SIGNED_UP.matcher(name).matches();
+    }
+
+    /** What all its counts, balances, stored responses and usage are kept under. Part of the stored format. */
+    public String key() {
+        return id.isEmpty() ? name : name + ID_SEPARATOR + id;
+    }
+
+    /** The {@link #key} of a caller that is no consumer, such as the subject of a token. It is never that of a consumer with an id. */
+    public static String keyOfUndeclared(String name) {
+        return name.indexOf(ID_SEPARATOR) < 0
+                ? name
+                : name.replace("" + ID_SEPARATOR, "" + ID_SEPARATOR + ID_SEPARATOR);
+    }
+
+    public Consumer(
+            String name,
+            List<String> groups,
+            Optional<String> plan,
+            List<ApiKey> apiKeys,
+            Optional<Basic> basic,
+            List<TokenSubject> tokens,
+            List<String> certificates,
+            List<SignatureKey> signatureKeys,
+            Optional<String> externalId,
+            boolean disabled,
+            Map<String, Object> metadata) {
+        this(
+                name,
+                groups,
+                plan,
+                apiKeys,
+                basic,
+                tokens,
+                certificates,
+                signatureKeys,
+                externalId,
+                disabled,
+                metadata,
+                "");
+    }
+
     public Consumer(
             String name,
             List<String> groups,
@@ -53,7 +110,34 @@ public record Consumer(
 
     public Consumer withApiKeys(List<ApiKey> keys) {
         return new Consumer(
-                name, groups, plan, keys, basic, tokens, certificates, signatureKeys, externalId, disabled, metadata);
+                name,
+                groups,
+                plan,
+                keys,
+                basic,
+                tokens,
+                certificates,
+                signatureKeys,
+                externalId,
+                disabled,
+                metadata,
+                id);
+    }
+
+    public Consumer withId(String other) {
+        return new Consumer(
+                name,
+                groups,
+                plan,
+                apiKeys,
+                basic,
+                tokens,
+                certificates,
+                signatureKeys,
+                externalId,
+                disabled,
+                metadata,
+                other);
     }
 
     public Consumer {

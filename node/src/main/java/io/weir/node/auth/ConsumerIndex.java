@@ -12,7 +12,6 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.value.QueryBytes;
-import java.nio.charset.StandardCharsets;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -207,7 +206,7 @@ public final class ConsumerIndex {
 
     /** An identity for a caller that is no consumer. */
     Identity undeclared(String name, String method) {
-        return identity(new ConsumerPlan(name, Set.of(), name.getBytes(StandardCharsets.UTF_8)), method);
+        return identity(ConsumerPlan.undeclared(name, Set.of()), method);
     }
 
     /** Those of the configuration. */

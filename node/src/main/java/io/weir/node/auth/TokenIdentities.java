@@ -7,7 +7,6 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.value.Unicode;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -101,9 +100,8 @@ final class TokenIdentities {
         Set<String> groups = new LinkedHashSet<>(declared == null ? Set.of() : declared.groups());
         mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(claims, claim)));
         Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));
-        ConsumerPlan consumerPlan = declared == null
-                ? new ConsumerPlan(subject, groups, subject.getBytes(StandardCharsets.UTF_8))
-                : declared.withGroups(groups);
+        ConsumerPlan consumerPlan =
+                declared == null ? ConsumerPlan.undeclared(subject, groups) : declared.withGroups(groups);
         boolean incomplete = mapping.groups()
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();

@@ -63,7 +63,8 @@ record Account(Consumer consumer) {
     }
 
     boolean isOfPortal() {
-        return consumer.name().startsWith(Login.PREFIX) && !fact(SUBJECT).isEmpty();
+        return consumer.name().startsWith(Consumer.SIGNED_UP_PREFIX)
+                && !fact(SUBJECT).isEmpty();
     }
 
     String plan() {

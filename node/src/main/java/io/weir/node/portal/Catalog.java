@@ -141,7 +141,7 @@ final class Catalog {
                                 name, policy.apiDescription().orElseThrow().source(), reader)
                         .tree()));
         configuration.consumers().stream()
-                .filter(consumer -> consumer.name().startsWith(Login.PREFIX))
+                .filter(consumer -> consumer.name().startsWith(Consumer.SIGNED_UP_PREFIX))
                 .forEach(consumer -> configured.put(consumer.name(), consumer));
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.portal;
 
+import io.weir.config.model.Consumer;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.hash.Sha256;
 import java.util.Map;
@@ -13,9 +14,6 @@ import java.util.regex.Pattern;
  * @param email and {@code name} are what the provider claims. They are shown to operators and decide nothing
  */
 record Login(String consumer, String issuer, String subject, String email, boolean emailVerified, String name) {
-    static final String PREFIX = "portal-";
-    private static final int DIGITS = 24;
-    private static final Pattern CONSUMER = Pattern.compile(PREFIX + "[0-9a-f]{" + DIGITS + "}");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
     private static final int MAX_ID_LENGTH = 256;
     private static final int MAX_TEXT_LENGTH = 120;
@@ -35,12 +33,12 @@ record Login(String consumer, String issuer, String subject, String email, boole
                 };
         String subject = text(claims, "sub");
         // With a token that was issued to a customer's consumer, each account could open the next one.
-        if (!isId(issuer) || !isId(subject) || CONSUMER.matcher(subject).matches()) {
+        if (!isId(issuer) || !isId(subject) || Consumer.hasSignedUp(subject)) {
             return Optional.empty();
         }
         String hash = Sha256.hex(realm + '\n' + issuer + '\n' + subject);
         return Optional.of(new Login(
-                PREFIX + hash.substring(0, DIGITS),
+                Consumer.SIGNED_UP_PREFIX + hash.substring(0, Consumer.SIGNED_UP_DIGITS),
                 issuer,
                 subject,
                 printable(text(claims, "email")),

@@ -1,5 +1,6 @@
 package io.weir.node.portal;
 
+import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
@@ -176,7 +177,7 @@ public final class PortalModule implements NodeModule {
         public Outcome onRequest(FilterContext exchange) {
             ConsumerPlan consumer = exchange.consumer();
             return consumer != null
-                            && consumer.name().startsWith(Login.PREFIX)
+                            && consumer.name().startsWith(Consumer.SIGNED_UP_PREFIX)
                             && consumer.groups().contains(Account.MARK)
                     ? exchange.deny(FORBIDDEN)
                     : Outcome.CONTINUE;

@@ -1,5 +1,6 @@
 package io.weir.node.portal;
 
+import io.weir.config.model.Consumer;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -86,7 +87,7 @@ public final class SignUpResource implements AdminExtension {
                     List<SignUpReports.SignUp> found = store
                             .consumers()
                             .search(
-                                    Login.PREFIX,
+                                    Consumer.SIGNED_UP_PREFIX,
                                     after,
                                     limit + 1,
                                     all ? Account.SUBJECT : Account.REQUESTED,

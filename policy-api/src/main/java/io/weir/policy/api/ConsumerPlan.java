@@ -14,9 +14,10 @@ import java.util.Set;
  *     or session omits some
  * @param plan its subscription; empty if unknown
  * @param declared whether it is configured or stored. Other names come from external tokens and must not be metric labels
- * @param keyBytes its name as a rate limit key
+ * @param keyBytes {@code key} in UTF-8
  * @param externalId empty if it has none
  * @param metadata JSON values
+ * @param key identifies it in all that is kept for it. Unlike its name, the key of a stored consumer is never given to another
  */
 public record ConsumerPlan(
         String name,
@@ -27,8 +28,32 @@ public record ConsumerPlan(
         byte[] keyBytes,
         String externalId,
         Map<String, Object> metadata,
-        boolean disabled) {
+        boolean disabled,
+        String key) {
     public static final List<String> ALL_GROUPS = List.of("*");
+
+    public ConsumerPlan(
+            String name,
+            Set<String> groups,
+            List<String> knownGroups,
+            String plan,
+            boolean declared,
+            byte[] keyBytes,
+            String externalId,
+            Map<String, Object> metadata,
+            boolean disabled) {
+        this(
+                name,
+                groups,
+                knownGroups,
+                plan,
+                declared,
+                keyBytes,
+                externalId,
+                metadata,
+                disabled,
+                new String(keyBytes, StandardCharsets.UTF_8));
+    }
 
     public ConsumerPlan(
             String name, Set<String> groups, List<String> knownGroups, String plan, boolean declared, byte[] keyBytes) {
@@ -36,25 +61,33 @@ public record ConsumerPlan(
     }
 
     public static ConsumerPlan of(Consumer consumer) {
+        String key = consumer.key();
         return new ConsumerPlan(
                 consumer.name(),
                 consumer.groups().isEmpty() ? Set.of() : new LinkedHashSet<>(consumer.groups()),
                 ALL_GROUPS,
                 consumer.plan().orElse(""),
                 true,
-                consumer.name().getBytes(StandardCharsets.UTF_8),
+                key.getBytes(StandardCharsets.UTF_8),
                 consumer.externalId().orElse(""),
                 consumer.metadata(),
-                consumer.disabled());
+                consumer.disabled(),
+                key);
     }
 
     public ConsumerPlan withGroups(Set<String> others) {
-        return new ConsumerPlan(name, others, knownGroups, plan, declared, keyBytes, externalId, metadata, disabled);
+        return new ConsumerPlan(
+                name, others, knownGroups, plan, declared, keyBytes, externalId, metadata, disabled, key);
     }
 
     /** A consumer that is not in the configuration. */
     public ConsumerPlan(String name, Set<String> groups, byte[] keyBytes) {
         this(name, groups, ALL_GROUPS, "", false, keyBytes);
+    }
+
+    /** A caller that only a token or another server names. */
+    public static ConsumerPlan undeclared(String name, Set<String> groups) {
+        return new ConsumerPlan(name, groups, Consumer.keyOfUndeclared(name).getBytes(StandardCharsets.UTF_8));
     }
 
     public static ConsumerPlan declared(String name, Set<String> groups, String plan) {
@@ -64,7 +97,7 @@ public record ConsumerPlan(
     /** A copy whose membership is known only for groups matching the patterns. */
     public ConsumerPlan knownIn(List<String> patterns) {
         return new ConsumerPlan(
-                name, groups, List.copyOf(patterns), plan, declared, keyBytes, externalId, metadata, disabled);
+                name, groups, List.copyOf(patterns), plan, declared, keyBytes, externalId, metadata, disabled, key);
     }
 
     public boolean hasAllGroups() {
