@@ -30,6 +30,20 @@ public final class RulePlaces {
         return rule instanceof AdaptationRule.MapValues map ? List.of(map.at()) : List.of();
     }
 
+    /** The location that a rule fills with a value from elsewhere. A default leaves the client's value alone. */
+    public static Optional<ValuePlace> filled(AdaptationRule conditional) {
+        AdaptationRule rule = conditional.action();
+        if (rule instanceof AdaptationRule.Move move) {
+            return Optional.of(move.to());
+        } else if (rule instanceof AdaptationRule.SetValue set) {
+            return Optional.of(set.at());
+        }
+        return rule instanceof AdaptationRule.Compute compute
+                        && !read(compute.template()).contains(compute.at())
+                ? Optional.of(compute.at())
+                : Optional.empty();
+    }
+
     /** Body locations that a rule reads to produce other values, without removing them. */
     static List<ValuePlace> used(AdaptationRule conditional) {
         AdaptationRule rule = conditional.action();

@@ -2,11 +2,11 @@ package io.weir.config.change;
 
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.change.ConfigDiff.ResourceChange.Kind;
-import io.weir.config.model.Api;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,35 +43,29 @@ public final class AffectedRoutes {
     }
 
     private void collect(GatewayConfig config, Set<String> names) {
-        for (Policy policy : config.policies()) {
-            if (policy.upstreams().stream().anyMatch(upstream -> has(Kind.UPSTREAM, upstream))
-                    || policy.name().equals(Plan.POLICY) && changed.containsKey(Kind.PLAN)) {
-                changed.computeIfAbsent(Kind.POLICY, any -> new HashSet<>()).add(policy.name());
-            }
-        }
-        for (Route route : config.routes()) {
-            if (has(Kind.ROUTE, route.name())
-                    || usesPolicy(route.policies())
+        for (RouteDescription route : RouteDescription.of(config)) {
+            boolean edited = route.version()
+                    .map(version -> has(Kind.API, version.api().name()))
+                    .orElseGet(() -> has(Kind.ROUTE, route.name()));
+            if (edited
+                    || route.allPolicies().stream().anyMatch(this::isChanged)
                     || route.branches().stream().anyMatch(branch -> usesUpstream(branch.action()))) {
                 names.add(route.name());
             }
         }
-        for (Api api : config.apis()) {
-            for (Api.Version version : api.versions()) {
-                if (has(Kind.API, api.name())
-                        || usesPolicy(api.policies())
-                        || api.chain(version).stream()
-                                .anyMatch(step -> usesPolicy(step.policies()) || usesUpstream(step.to()))) {
-                    names.add(api.name() + "/" + version.name());
-                }
-            }
-        }
+    }
+
+    private boolean isChanged(Policy policy) {
+        return has(Kind.POLICY, policy.name())
+                || policy.upstreams().stream().anyMatch(upstream -> has(Kind.UPSTREAM, upstream))
+                || policy.name().equals(Plan.POLICY) && changed.containsKey(Kind.PLAN);
     }
 
     private boolean usesPolicy(List<String> policies) {
         return policies.stream().anyMatch(name -> has(Kind.POLICY, name));
     }
 
+    /** A mirror has no effect on responses. */
     private boolean usesUpstream(Route.Action action) {
         return action instanceof Route.Action.Forward forward
                 && forward.targets().stream().anyMatch(target -> has(Kind.UPSTREAM, target.upstream()));

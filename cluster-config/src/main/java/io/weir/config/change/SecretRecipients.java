@@ -1,13 +1,12 @@
 package io.weir.config.change;
 
-import io.weir.config.model.Api;
 import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
-import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.Upstream;
 import java.util.HashMap;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
 /** Finds the servers that a configuration sends secrets to, in headers or as the credentials of upstreams. */
 public final class SecretRecipients {
     private final Map<String, Upstream> upstreams = new HashMap<>();
-    private final Map<String, FieldEdits> policies = new HashMap<>();
+
     private final Set<Recipient> found = new LinkedHashSet<>();
 
     /**
@@ -43,26 +42,15 @@ public final class SecretRecipients {
 
     public static Set<Recipient> of(GatewayConfig config) {
         SecretRecipients search = new SecretRecipients();
-        config.policies().forEach(search::add);
         config.upstreams().forEach(search::add);
-        for (Route route : config.routes()) {
-            route.branches().forEach(branch -> search.add(branch.action(), branch.policies(), branch.request()));
-        }
-        for (Api api : config.apis()) {
-            for (Api.Version version : api.versions()) {
-                search.add(version.to(), api.policies(), FieldEdits.NONE);
-                search.add(version.to(), version.policies(), version.request());
-            }
-        }
+        RouteDescription.of(config).forEach(route -> route.branches().forEach(search::add));
         return search.found;
     }
 
-    private void add(Policy policy) {
-        if (policy instanceof Policy.Headers headers) {
-            policies.put(policy.name(), headers.request());
-        } else if (policy instanceof RewritePolicy rewrite) {
-            policies.put(policy.name(), rewrite.request().secrets());
-        }
+    private static FieldEdits edits(Policy policy) {
+        return policy instanceof Policy.Headers headers
+                ? headers.request()
+                : policy instanceof RewritePolicy rewrite ? rewrite.request().secrets() : FieldEdits.NONE;
     }
 
     private void add(Upstream upstream) {
@@ -79,8 +67,9 @@ public final class SecretRecipients {
         });
     }
 
-    private void add(Action action, List<String> names, FieldEdits own) {
-        if (!(action instanceof Action.Forward forward)) {
+    /** The upstreams that policies choose get neither the route's host nor its secrets. */
+    private void add(RouteDescription branch) {
+        if (!(branch.action() instanceof Action.Forward forward)) {
             return;
         }
         for (String target : forward.upstreams()) {
@@ -88,10 +77,10 @@ public final class SecretRecipients {
             if (upstream != null) {
                 Optional<String> host = forward.host().or(upstream::host);
                 addCredentials(upstream, host);
-                add(own, upstream, Optional.empty(), host, upstream.tls());
-                for (String name : names) {
-                    add(policies.getOrDefault(name, FieldEdits.NONE), upstream, Optional.empty(), host, upstream.tls());
-                }
+                Stream.concat(
+                                branch.requestEdits().stream(),
+                                branch.allPolicies().stream().map(SecretRecipients::edits))
+                        .forEach(edits -> add(edits, upstream, Optional.empty(), host, upstream.tls()));
             }
         }
     }

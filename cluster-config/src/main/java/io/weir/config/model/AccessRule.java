@@ -2,9 +2,13 @@ package io.weir.config.model;
 
 import io.weir.config.expression.Variables;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** An authorization rule. An unknown request attribute never makes a condition true, even under {@link Not}. */
 public sealed interface AccessRule {
@@ -68,6 +72,9 @@ public sealed interface AccessRule {
      * @param variables the variables it references
      */
     record Cel(String text, Set<String> variables) implements AccessRule {
+        private static final Pattern HEADER = Pattern.compile(
+                "request\\.headers\\s*(?:\\[\\??\\s*[\"']([^\"']+)[\"']|\\.\\??(\\w+))|[\"']([^\"']+)[\"']\\s+in\\s+request\\.headers");
+
         public Cel {
             variables = Set.copyOf(variables);
         }
@@ -95,6 +102,21 @@ public sealed interface AccessRule {
     default boolean requiresCertificate() {
         return has(condition -> condition instanceof Certificate
                 || condition instanceof Cel cel && cel.variables().stream().anyMatch(Variables::isOfCertificate));
+    }
+
+    /** The request headers that its expressions name, as in {@code request.headers["x-team"]} or {@code "x-team" in request.headers}. */
+    default Set<String> headers() {
+        Set<String> names = new TreeSet<>();
+        has(condition -> {
+            if (condition instanceof Cel cel) {
+                Cel.HEADER.matcher(cel.text()).results().forEach(found -> IntStream.rangeClosed(1, found.groupCount())
+                        .mapToObj(found::group)
+                        .filter(Objects::nonNull)
+                        .forEach(names::add));
+            }
+            return false;
+        });
+        return names;
     }
 
     /** Whether any condition requires the policy {@code mcp}. */

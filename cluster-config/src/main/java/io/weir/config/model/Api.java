@@ -80,6 +80,26 @@ public record Api(
         return chain;
     }
 
+    /** Its path without a trailing slash. */
+    public String basePath() {
+        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    }
+
+    /** The prefix of a version that is chosen by path. */
+    public String pathOf(Version version) {
+        return basePath() + "/" + version.name();
+    }
+
+    /** The hosts and paths of the requests for a version. */
+    public Route.Match matchOf(Version version) {
+        return match(versioning.by() == By.PATH ? pathOf(version) : basePath());
+    }
+
+    /** Its hosts, and all paths below the prefix. */
+    public Route.Match match(String prefix) {
+        return new Route.Match(hosts, prefix + "/**", List.of(), List.of(), List.of(), List.of());
+    }
+
     public Optional<Version> version(String byName) {
         return versions.stream().filter(one -> one.name().equals(byName)).findFirst();
     }

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * An API client, identified by its credentials.
@@ -39,11 +38,17 @@ public record Consumer(
     /** Separates name and id in a {@link #key}. No consumer's name has it. */
     public static final char ID_SEPARATOR = '\u001f';
 
-    private static final Pattern SIGNED_UP = Pattern.compile(SIGNED_UP_PREFIX + "[0-9a-f]{" + SIGNED_UP_DIGITS + "}");
-
     /** Whether the consumer of this name has signed up itself. No change of a consumer can alter that, since its name is fixed. */
     public static boolean hasSignedUp(String name) {
-        return name.startsWith(SIGNED_UP_PREFIX) && SIGNED_UP.matcher(name).matches();
+        if (name.length() != SIGNED_UP_PREFIX.length() + SIGNED_UP_DIGITS || !name.startsWith(SIGNED_UP_PREFIX)) {
+            return false;
+        }
+        for (int i = SIGNED_UP_PREFIX.length(); i < name.length(); i++) {
+            if ("0123456789abcdef".indexOf(name.charAt(i)) < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** What all its counts, balances, stored responses and usage are kept under. Part of the stored format. */

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The whole gateway configuration. Resources refer to each other by name; names are unique per list. */
 public record GatewayConfig(
@@ -78,14 +77,7 @@ public record GatewayConfig(
     /** The names of the policies of each route, and of each {@code API/VERSION}. */
     public Map<String, List<String>> policiesByRoute() {
         Map<String, List<String>> names = new HashMap<>();
-        routes.forEach(route -> names.put(route.name(), route.policies()));
-        for (Api api : apis) {
-            api.versions()
-                    .forEach(version -> names.put(
-                            api.name() + "/" + version.name(),
-                            Stream.concat(api.policies().stream(), version.policies().stream())
-                                    .toList()));
-        }
+        RouteDescription.of(this).forEach(route -> names.put(route.name(), route.policyNames()));
         return names;
     }
 }

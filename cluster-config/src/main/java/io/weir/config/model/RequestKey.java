@@ -2,7 +2,7 @@ package io.weir.config.model;
 
 /**
  * The request attribute used as a key: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
- * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME} or {@code route} (one key for the whole route). Limits also take {@code mcp-method} and
+ * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME} , {@code route} (one key for each route) or {@code all} (one key for all routes). Limits also take {@code mcp-method} and
  * {@code mcp-tool}, with or without a name, and then apply only to the requests that have such a method or tool.
  *
  * @param name the header, cookie, parameter, claim, method or tool; empty for other kinds
@@ -18,8 +18,12 @@ public record RequestKey(Kind kind, String name) {
         ROUTE,
         COOKIE,
         MCP_METHOD,
-        MCP_TOOL
+        MCP_TOOL,
+        ALL
     }
+
+    /** The value of the key {@code all}. */
+    public static final String EVERYTHING = "all";
 
     /** Whether the key requires an authenticated consumer. */
     public boolean requiresConsumer() {

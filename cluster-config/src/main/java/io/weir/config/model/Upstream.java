@@ -73,6 +73,11 @@ public record Upstream(
                 Optional.empty());
     }
 
+    /** A second attempt would exceed a concurrency limit, or leave the only endpoint that the request may have. */
+    public boolean allowsHedging() {
+        return !limits.hasConcurrency() && sticky.isEmpty() && balance.kind() != Balance.Kind.FIRST;
+    }
+
     /** Whether endpoints get another {@code Host} than the client's. */
     public boolean replacesHost() {
         return !host.orElse(CLIENT_HOST).equals(CLIENT_HOST);

@@ -36,6 +36,12 @@ public final class ConfigReader {
         return read(text, fileName, HeapGuard.start());
     }
 
+    /** As {@link #read}, but {@link Conflicts} are only warnings. */
+    public static ParseResult readTolerantly(String text, String fileName) {
+        ReadContext reading = ReadContext.tolerant(fileName);
+        return read(text, fileName, reading, new ConfigLists(reading, HeapGuard.start()));
+    }
+
     static ParseResult read(String text, String fileName, HeapGuard guard) {
         ReadContext reading = ReadContext.of(fileName);
         return read(text, fileName, reading, new ConfigLists(reading, guard));

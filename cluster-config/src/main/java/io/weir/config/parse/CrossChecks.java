@@ -11,6 +11,8 @@ import io.weir.config.model.RequestKey;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.RouteDescription;
+import io.weir.config.model.RouteDescription.Describer;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Balance;
 import io.weir.config.model.Upstream.Sticky;
@@ -20,34 +22,31 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Checks that span several resources. Each is nearly linear in the configuration's size. */
 final class CrossChecks {
-    /**
-     * A route or an API version.
-     *
-     * @param behind the policies of the last version in its adaptation chain
-     * @param path the route's path; empty for an API
-     * @param edits its own header edits
-     */
-    private record Routable(
-            List<String> policies,
-            List<String> behind,
-            Action action,
-            boolean files,
-            String path,
-            List<String> groups,
-            List<FieldEdits> edits,
-            ConfigLocation policiesAt,
-            ConfigLocation at) {
+    /** A route or an API version, which is described when all policies are read. */
+    private record Pending(
+            Function<Describer, RouteDescription> describe, ConfigLocation policiesAt, ConfigLocation at) {}
+
+    /** One branch of a route, or an API version. */
+    private record Routable(RouteDescription route, ConfigLocation policiesAt, ConfigLocation at) {
+        /** Empty for an API. */
+        String path() {
+            return route.route().isPresent() ? route.match().path() : "";
+        }
+
         Set<String> parameters() {
-            return PathPattern.of(path).map(PathPattern::parameters).orElse(Set.of());
+            return PathPattern.of(path()).map(PathPattern::parameters).orElse(Set.of());
+        }
+
+        boolean authenticates() {
+            return route.has(Policy.Authenticate.class);
         }
     }
 
@@ -55,17 +54,23 @@ final class CrossChecks {
     private final Map<String, ConfigLocation> keys = new HashMap<>();
     private final Map<String, ConfigLocation> credentials = new HashMap<>();
     private final Map<Integer, List<Listener>> byPort = new HashMap<>();
-    private final List<Routable> routables = new ArrayList<>();
+    private final List<Pending> pending = new ArrayList<>();
     private final Map<Listener, ConfigLocation> listenerPolicies = new LinkedHashMap<>();
     private final AmbiguousRoutes ties;
     private final TcpChecks tcp;
     private boolean clientCertificatesRequested;
     private boolean reusing;
+    private boolean toleratesConflicts;
 
     CrossChecks(Mistakes mistakes) {
         this.mistakes = mistakes;
         this.ties = new AmbiguousRoutes(mistakes);
         this.tcp = new TcpChecks(mistakes);
+    }
+
+    /** See {@link Conflicts}. */
+    void tolerateConflicts() {
+        toleratesConflicts = true;
     }
 
     TcpChecks tcp() {
@@ -149,81 +154,57 @@ final class CrossChecks {
         add(route, ConfigLocation.NOWHERE, ConfigLocation.NOWHERE);
     }
 
-    /** Of a split, the branches that forward are checked: the others do without the policies that need an upstream. */
     private void add(Route route, ConfigLocation policiesAt, ConfigLocation at) {
-        List<Route> branches = route.branches();
-        boolean forwards = branches.stream().anyMatch(branch -> branch.action() instanceof Action.Forward);
-        for (Route branch : branches) {
-            if (!forwards || branch.action() instanceof Action.Forward) {
-                routables.add(new Routable(
-                        route.policies(),
-                        List.of(),
-                        branch.action(),
-                        route.files().isPresent(),
-                        route.match().path(),
-                        route.match().groups(),
-                        List.of(branch.request(), branch.response()),
-                        policiesAt,
-                        at));
-            }
-        }
+        pending.add(new Pending(describer -> describer.of(route), policiesAt, at));
         tcp.route(route, at);
     }
 
     void api(Api api, MappingReader fields) {
         for (Api.Version version : api.versions()) {
-            Set<String> policies = new LinkedHashSet<>(api.policies());
-            policies.addAll(version.policies());
-            routables.add(new Routable(
-                    List.copyOf(policies),
-                    behind(api, version),
-                    version.to(),
-                    false,
-                    "",
-                    List.of(),
-                    List.of(version.request(), version.response()),
-                    fields.place("policies"),
-                    fields.place()));
+            pending.add(new Pending(describer -> describer.of(api, version), fields.place("policies"), fields.place()));
         }
         ties.api(api, fields.place());
     }
 
-    private static List<String> behind(Api api, Api.Version version) {
-        boolean leadsSomewhere =
-                version.adapt().isPresent() && !version.to().targets().isEmpty();
-        List<Api.Version> chain = leadsSomewhere ? api.chain(version) : List.of(version);
-        return chain.size() == 1 ? List.of() : chain.get(chain.size() - 1).policies();
-    }
-
     /** Call after all resources are read. */
     void check(List<Policy> policies, List<Upstream> upstreams) {
-        Map<String, Policy> policyByName = new HashMap<>();
-        policies.forEach(policy -> policyByName.put(policy.name(), policy));
+        Describer describer = new Describer(policies);
+        Conflicts conflicts = new Conflicts(upstreams);
         Map<String, Upstream> upstreamByName = new HashMap<>();
         upstreams.forEach(upstream -> upstreamByName.put(upstream.name(), upstream));
-        for (Routable taker : routables) {
-            checkPolicies(taker, policyByName, upstreamByName);
-            checkBehind(taker, policyByName);
-
-            if (taker.action instanceof Action.Forward forward) {
-                checkUpstreams(taker, forward, policyByName, upstreamByName);
+        for (Pending one : pending) {
+            RouteDescription route = one.describe.apply(describer);
+            // Of a split, the branches that forward are checked: the others do without the policies that need an
+            // upstream.
+            for (RouteDescription branch : route.branches()) {
+                if (branch.action() instanceof Action.Forward || !route.forwards()) {
+                    check(new Routable(branch, one.policiesAt, one.at), policies, upstreamByName);
+                }
+            }
+            if (!toleratesConflicts) {
+                conflicts.of(route).stream()
+                        .filter(Conflicts.Conflict::rejects)
+                        .forEach(conflict -> mistakes.add(one.policiesAt, conflict.message(), conflict.expected()));
             }
         }
-        listenerPolicies.forEach((listener, place) -> checkListener(named(listener.policies(), policyByName), place));
+        listenerPolicies.forEach((listener, place) -> checkListener(describer.policies(listener.policies()), place));
         ties.check();
         tcp.check(upstreamByName);
     }
 
-    private void checkPolicies(Routable taker, Map<String, Policy> byName, Map<String, Upstream> upstreams) {
-        if (taker.policies.isEmpty()) {
-            return;
+    private void check(Routable taker, List<Policy> all, Map<String, Upstream> upstreams) {
+        checkPolicies(taker, all, upstreams);
+        // The variables in the rewrites of the backend's version must also be available for this version's requests.
+        taker.route.backendPolicies().forEach(policy -> checkTemplates(policy, taker));
+        if (taker.route.action() instanceof Action.Forward forward) {
+            checkUpstreams(taker, forward, upstreams);
         }
+    }
+
+    private void checkPolicies(Routable taker, List<Policy> all, Map<String, Upstream> upstreams) {
         Map<PolicyKind<?>, String> once = new HashMap<>();
-        for (String name : taker.policies) {
-            Policy policy = byName.get(name);
-            if (policy == null) {
-                continue;
-            }
+        for (Policy policy : taker.route.policies()) {
+            String name = policy.name();
             PolicyKind<?> kind = PolicyKind.of(policy);
             if (kind.has(PolicyKind.Rule.ONCE_PER_ROUTE)) {
                 String first = once.putIfAbsent(kind, name);
@@ -232,23 +213,23 @@ final class CrossChecks {
                     mistakes.add(taker.policiesAt, message, "one policy of that kind");
                 }
             }
-            checkRules(kind, policy, taker, byName);
-            checkTemplates(policy, taker, byName);
-            kind.check(policy, new CheckedRoute(taker, byName, upstreams, mistakes));
+            checkRules(kind, policy, taker);
+            checkTemplates(policy, taker);
+            kind.check(policy, new CheckedRoute(taker, all, upstreams, mistakes));
             if (policy instanceof Policy.Authorize authorize) {
                 checkCertificate(authorize, taker);
             }
             policy.requestKeys().forEach(key -> checkPath(key, "\"" + name + "\"", taker));
-            checkMcp(policy, taker, byName);
+            checkMcp(policy, taker);
         }
     }
 
-    private void checkMcp(Policy policy, Routable taker, Map<String, Policy> byName) {
+    private void checkMcp(Policy policy, Routable taker) {
         boolean needed = policy instanceof Policy.Authorize authorize
                 ? authorize.rule().requiresMcp()
                 : policy.requestKeys().stream().anyMatch(RequestKey::requiresMcp);
         if (needed
-                && named(taker.policies, byName).stream()
+                && taker.route.policies().stream()
                         .noneMatch(other -> PolicyKind.of(other).has(PolicyKind.Rule.READS_MCP))) {
             String message =
                     "\"" + policy.name() + "\" depends on the MCP method or tool, but no policy here reads them";
@@ -256,22 +237,17 @@ final class CrossChecks {
         }
     }
 
-    private void checkTemplates(Policy policy, Routable taker, Map<String, Policy> byName) {
+    private void checkTemplates(Policy policy, Routable taker) {
         if (policy instanceof RewritePolicy rewrite) {
-            rewrites(taker, byName).check(rewrite);
+            rewrites(taker).check(rewrite);
         } else if (policy instanceof AddHeadersPolicy headers) {
-            rewrites(taker, byName).check(headers);
+            rewrites(taker).check(headers);
         } else if (!policy.variables().isEmpty()) {
-            rewrites(taker, byName).variables(policy);
+            rewrites(taker).variables(policy);
         }
     }
 
-    private static List<Policy> named(List<String> names, Map<String, Policy> byName) {
-        return names.stream().map(byName::get).filter(Objects::nonNull).toList();
-    }
-
-    private record CheckedRoute(
-            Routable taker, Map<String, Policy> byName, Map<String, Upstream> upstreams, Mistakes mistakes)
+    private record CheckedRoute(Routable taker, List<Policy> all, Map<String, Upstream> upstreams, Mistakes mistakes)
             implements PolicyKind.RouteCheck {
         @Override
         public Optional<Upstream> upstream(String name) {
@@ -280,22 +256,22 @@ final class CrossChecks {
 
         @Override
         public List<Policy> policies() {
-            return named(taker.policies, byName);
+            return taker.route.policies();
         }
 
         @Override
         public List<Policy> backendPolicies() {
-            return named(taker.behind, byName);
+            return taker.route.backendPolicies();
         }
 
         @Override
         public Collection<Policy> allPolicies() {
-            return byName.values();
+            return all;
         }
 
         @Override
         public List<FieldEdits> headerEdits() {
-            return taker.edits;
+            return List.of(taker.route.requestEdits().get(0), taker.route.responseEdits());
         }
 
         @Override
@@ -304,37 +280,40 @@ final class CrossChecks {
         }
     }
 
-    private void checkRules(PolicyKind<?> kind, Policy policy, Routable taker, Map<String, Policy> byName) {
+    private void checkRules(PolicyKind<?> kind, Policy policy, Routable taker) {
         String owner = "\"" + policy.name() + "\"";
-        if (kind.identifiesBy(policy) && !authenticates(taker, byName)) {
+        if (kind.identifiesBy(policy) && !taker.authenticates()) {
             String message = owner + " depends on the consumer, but no policy here identifies one";
             mistakes.add(taker.policiesAt, message, "an authenticate policy as well");
         }
         if (kind.has(PolicyKind.Rule.NOT_WITH_GRPC)
-                && taker.policies.stream().anyMatch(name -> PolicyKind.callsGrpc(byName.get(name)))) {
+                && taker.route.policies().stream().anyMatch(PolicyKind::callsGrpc)) {
             String message = owner + " cannot " + kind.word() + " gRPC calls";
             mistakes.add(taker.policiesAt, message, "a route without grpc-web and transcode");
         }
-        boolean choosesFile = taker.files
+        boolean choosesFile = taker.route.route().flatMap(Route::files).isPresent()
                 && policy instanceof RewritePolicy rewrite
                 && rewrite.request().path().isPresent()
                 && rewrite.response().isEmpty();
-        if (kind.has(PolicyKind.Rule.NEEDS_UPSTREAM) && !(taker.action instanceof Action.Forward) && !choosesFile) {
+        if (kind.has(PolicyKind.Rule.NEEDS_UPSTREAM)
+                && !(taker.route.action() instanceof Action.Forward)
+                && !choosesFile) {
             mistakes.add(taker.policiesAt, owner + " has nothing to " + kind.word(), "a route that forwards");
         }
     }
 
-    /** The variables in the base version's rewrites must also be available for this version's requests. */
-    private void checkBehind(Routable taker, Map<String, Policy> byName) {
-        named(taker.behind, byName).forEach(policy -> checkTemplates(policy, taker, byName));
-    }
-
-    private RewriteChecks rewrites(Routable taker, Map<String, Policy> byName) {
-        List<Policy> policies = named(taker.policies, byName);
+    private RewriteChecks rewrites(Routable taker) {
+        List<Policy> policies = taker.route.policies();
         boolean isOpen =
-                PathPattern.of(taker.path).filter(PathPattern::isPrefix).isPresent();
+                PathPattern.of(taker.path()).filter(PathPattern::isPrefix).isPresent();
         return new RewriteChecks(
-                mistakes, policies, taker.parameters(), taker.groups, isOpen, taker.path.isEmpty(), taker.policiesAt);
+                mistakes,
+                policies,
+                taker.parameters(),
+                taker.route.match().groups(),
+                isOpen,
+                taker.path().isEmpty(),
+                taker.policiesAt);
     }
 
     /** Reports a certificate rule when no listener requests client certificates. */
@@ -345,9 +324,8 @@ final class CrossChecks {
         }
     }
 
-    private void checkUpstreams(
-            Routable taker, Action.Forward forward, Map<String, Policy> policies, Map<String, Upstream> upstreams) {
-        forward.splitBy().ifPresent(key -> checkKey(key, "the split", taker, policies));
+    private void checkUpstreams(Routable taker, Action.Forward forward, Map<String, Upstream> upstreams) {
+        forward.splitBy().ifPresent(key -> checkKey(key, "the split", taker));
         for (String target : forward.upstreams()) {
             Upstream upstream = upstreams.get(target);
             if (upstream == null) {
@@ -355,14 +333,14 @@ final class CrossChecks {
             }
             String owner = "upstream \"" + upstream.name() + "\"";
             tcp.forwards(upstream, taker.at);
-            checkCalls(upstream, owner, taker, policies);
+            checkCalls(upstream, owner, taker);
             if (forward.hedge().isPresent()
                     && forward.targets().stream().anyMatch(one -> one.upstream().equals(target))) {
                 checkHedge(upstream, owner, taker);
             }
-            upstream.balance().key().ifPresent(key -> checkKey(key, owner, taker, policies));
+            upstream.balance().key().ifPresent(key -> checkKey(key, owner, taker));
             if (upstream.sticky().orElse(null) instanceof Sticky.Learned learned) {
-                checkKey(learned.key(), owner, taker, policies);
+                checkKey(learned.key(), owner, taker);
             }
         }
     }
@@ -382,18 +360,18 @@ final class CrossChecks {
     }
 
     /** gRPC needs trailers, which HTTP/1.1 has no reliable place for. */
-    private void checkCalls(Upstream upstream, String owner, Routable taker, Map<String, Policy> policies) {
-        for (String name : taker.policies) {
-            if (PolicyKind.callsGrpc(policies.get(name)) && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
-                String message = "\"" + name + "\" calls gRPC, but " + owner + " uses HTTP/1.1";
+    private void checkCalls(Upstream upstream, String owner, Routable taker) {
+        for (Policy policy : taker.route.policies()) {
+            if (PolicyKind.callsGrpc(policy) && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
+                String message = "\"" + policy.name() + "\" calls gRPC, but " + owner + " uses HTTP/1.1";
                 mistakes.add(taker.policiesAt, message, "protocol: h2 of the upstream");
             }
         }
     }
 
     /** The key must be available for requests on this route. */
-    private void checkKey(RequestKey key, String owner, Routable taker, Map<String, Policy> byName) {
-        if (key.requiresConsumer() && !authenticates(taker, byName)) {
+    private void checkKey(RequestKey key, String owner, Routable taker) {
+        if (key.requiresConsumer() && !taker.authenticates()) {
             String message = owner + " is keyed by " + key + ", but no policy here identifies a consumer";
             mistakes.add(taker.policiesAt, message, "an authenticate policy as well");
         }
@@ -405,10 +383,6 @@ final class CrossChecks {
             String message = owner + " is keyed by path:" + key.name() + ", but the path has no {" + key.name() + "}";
             mistakes.add(taker.at, message, "a path with that parameter");
         }
-    }
-
-    private static boolean authenticates(Routable taker, Map<String, Policy> byName) {
-        return taker.policies.stream().anyMatch(name -> byName.get(name) instanceof Policy.Authenticate);
     }
 
     /** Checks upstreams and routes against TCP listeners, which have no request to read values from. */

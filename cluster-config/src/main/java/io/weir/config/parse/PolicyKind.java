@@ -3,7 +3,10 @@ package io.weir.config.parse;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream;
+import io.weir.config.model.Use;
+import io.weir.config.model.Uses;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,7 +22,6 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A kind of policy, as the configuration sees it. Each comes from a {@link Provider}.
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param reader from the name and the fields of an item of {@code policies}; empty when it is of another kind
  * @param needsConsumer whether the route of such a policy must identify the consumer, even if its keys do not need that
  * @param routeCheck runs for each route that has such a policy
+ * @param uses declares what a policy reads and writes; empty if the kind says nothing about that
  */
 public record PolicyKind<P extends Policy>(
         String word,
@@ -35,7 +38,19 @@ public record PolicyKind<P extends Policy>(
         BiFunction<String, MappingReader, Optional<P>> reader,
         Predicate<P> needsConsumer,
         BiConsumer<P, RouteCheck> routeCheck,
-        Set<Rule> rules) {
+        Set<Rule> rules,
+        Optional<BiConsumer<P, Uses>> uses) {
+
+    public PolicyKind(
+            String word,
+            Class<P> type,
+            BiFunction<String, MappingReader, Optional<P>> reader,
+            Predicate<P> needsConsumer,
+            BiConsumer<P, RouteCheck> routeCheck,
+            Set<Rule> rules) {
+        this(word, type, reader, needsConsumer, routeCheck, rules, Optional.empty());
+    }
+
     /** Per-route constraints of a kind. */
     public enum Rule {
         /** Rejects requests: a route with it is stricter than one without it. */
@@ -60,6 +75,11 @@ public record PolicyKind<P extends Policy>(
     /** Found with {@link ServiceLoader}. */
     public interface Provider {
         List<PolicyKind<?>> kinds();
+
+        /** Valid uses of its kinds that are probably unintended, one line each. */
+        default List<String> warnings(List<RouteDescription> routes) {
+            return List.of();
+        }
     }
 
     /** A route, or a version of an API, while a configuration is checked. */
@@ -153,19 +173,36 @@ public record PolicyKind<P extends Policy>(
     }
 
     public PolicyKind<P> needsConsumer(Predicate<P> when) {
-        return new PolicyKind<>(word, type, reader, when, routeCheck, rules);
+        return new PolicyKind<>(word, type, reader, when, routeCheck, rules, uses);
     }
 
     public PolicyKind<P> checkRoutes(BiConsumer<P, RouteCheck> check) {
-        return new PolicyKind<>(word, type, reader, needsConsumer, check, rules);
+        return new PolicyKind<>(word, type, reader, needsConsumer, check, rules, uses);
+    }
+
+    /** Declares what its policies read and write. {@link Conflicts} rejects a route that writes a part after it was judged. */
+    public PolicyKind<P> uses(BiConsumer<P, Uses> declaration) {
+        return new PolicyKind<>(word, type, reader, needsConsumer, routeCheck, rules, Optional.of(declaration));
+    }
+
+    /** Declares that its policies write nothing into requests, and judge nothing that another policy could write. */
+    public PolicyKind<P> usesNothing() {
+        return uses((policy, none) -> {});
+    }
+
+    /** @param policy of this kind */
+    public List<Use> usesOf(Policy policy) {
+        Uses declared = new Uses('"' + policy.name() + '"');
+        uses.ifPresent(declaration -> declaration.accept(type.cast(policy), declared));
+        return declared.list();
     }
 
     void check(Policy policy, RouteCheck route) {
         routeCheck.accept(type.cast(policy), route);
     }
 
-    static boolean callsGrpc(@Nullable Policy policy) {
-        return policy != null && of(policy).has(Rule.CALLS_GRPC);
+    static boolean callsGrpc(Policy policy) {
+        return of(policy).has(Rule.CALLS_GRPC);
     }
 
     public static PolicyKind<?> of(Policy policy) {

@@ -21,6 +21,12 @@ record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Ob
         return of(new Mistakes(fileName), Observer.NONE);
     }
 
+    static ReadContext tolerant(String fileName) {
+        ReadContext reading = of(fileName);
+        reading.checks.tolerateConflicts();
+        return reading;
+    }
+
     static ReadContext of(Mistakes mistakes, Observer observer) {
         return new ReadContext(mistakes, new NameRegistry(mistakes), new CrossChecks(mistakes), observer);
     }

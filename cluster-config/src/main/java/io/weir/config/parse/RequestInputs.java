@@ -19,8 +19,13 @@ import java.util.TreeSet;
  * @param headers lower-case names
  * @param query parameter names
  * @param groups whether groups of the route's regular expressions are read
+ * @param metadata whether the consumer's metadata is read
  */
-public record RequestInputs(Set<String> headers, Set<String> query, boolean groups) {
+public record RequestInputs(Set<String> headers, Set<String> query, boolean groups, boolean metadata) {
+    public RequestInputs(Set<String> headers, Set<String> query, boolean groups) {
+        this(headers, query, groups, false);
+    }
+
     /**
      * @param policies of the route and of the last version in its adaptation chain
      * @param adaptations from the client's version to the backend's
@@ -51,10 +56,17 @@ public record RequestInputs(Set<String> headers, Set<String> query, boolean grou
                         query.add(place.name());
                     }
                 });
-        boolean groups = policies.stream()
+        return new RequestInputs(
+                Set.copyOf(headers),
+                Set.copyOf(query),
+                reads(policies, Variable.Kind.MATCH),
+                reads(policies, Variable.Kind.CONSUMER_METADATA));
+    }
+
+    private static boolean reads(Collection<? extends Policy> policies, Variable.Kind kind) {
+        return policies.stream()
                 .flatMap(policy -> policy.variables().stream())
-                .anyMatch(variable -> variable.kind() == Variable.Kind.MATCH);
-        return new RequestInputs(Set.copyOf(headers), Set.copyOf(query), groups);
+                .anyMatch(variable -> variable.kind() == kind);
     }
 
     private static String lower(String name) {

@@ -25,12 +25,12 @@ public final class RevisionReader {
         this.minLength = minLength;
     }
 
-    /** Like {@link ConfigReader#read}, but shares unchanged items with {@code live} and omits policy positions. */
+    /** Like {@link ConfigReader#readTolerantly}, but shares unchanged items with {@code live} and omits policy positions. */
     public ParseResult read(String text, String fileName, GatewayConfig live) {
         if (text.length() < minLength
                 || text.length() > ConfigReader.MAX_CHARACTERS
                 || !ListOffsets.hasPlainOffsets(text)) {
-            return ConfigReader.read(text, fileName).with(document -> SharedItems.of(live, document));
+            return ConfigReader.readTolerantly(text, fileName).with(document -> SharedItems.of(live, document));
         }
         ParsedText before = last;
         Optional<ParsedText> changed =
@@ -40,7 +40,7 @@ public final class RevisionReader {
             return ParseResult.of(last.document());
         }
         last = ParsedText.NONE; // frees its memory
-        ReadContext reading = ReadContext.of(fileName);
+        ReadContext reading = ReadContext.tolerant(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start());
         ParseResult result =
                 ConfigReader.read(text, fileName, reading, lists).with(document -> SharedItems.of(live, document));
@@ -51,7 +51,7 @@ public final class RevisionReader {
     /** Empty if a full parse is needed, which also locates any errors. */
     private static Optional<ParsedText> change(ParsedText before, String text, String fileName, GatewayConfig live) {
         ListOffsets.Shortened<ListId> shortened = before.offsets().shorten(text);
-        ReadContext reading = ReadContext.of(fileName);
+        ReadContext reading = ReadContext.tolerant(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start(), before, shortened.runs());
         return ConfigReader.read(shortened.text(), fileName, reading, lists)
                 .document()

@@ -221,7 +221,9 @@ final class UpstreamReader {
         return fields.value(
                 field,
                 text -> ValueParsers.requestKey(text)
-                        .filter(key -> key.kind() != RequestKey.Kind.ROUTE && !key.requiresMcp()),
+                        .filter(key -> key.kind() != RequestKey.Kind.ROUTE
+                                && key.kind() != RequestKey.Kind.ALL
+                                && !key.requiresMcp()),
                 "consumer, address, header:NAME, cookie:NAME, query:NAME or path:PARAMETER");
     }
 

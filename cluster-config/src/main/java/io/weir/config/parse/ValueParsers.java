@@ -40,7 +40,7 @@ public final class ValueParsers {
     public static final String DATE = "a date, e.g. 2027-01-31";
     public static final String INSTANT = "a date or a time in UTC, e.g. 2027-01-31 or 2027-01-31T12:00:00Z";
     public static final String KEY =
-            "consumer, address, route, header:NAME, cookie:NAME, query:NAME, path:PARAMETER or claim:NAME";
+            "consumer, address, route, all, header:NAME, cookie:NAME, query:NAME, path:PARAMETER or claim:NAME";
     public static final String LIMIT_KEY =
             KEY + "; with an mcp policy also mcp-method, mcp-method:NAME, mcp-tool or mcp-tool:NAME";
     public static final String SECRET = "file:PATH or env:NAME";
@@ -265,6 +265,7 @@ public final class ValueParsers {
                 case "mcp-method" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_METHOD, ""));
                 case "mcp-tool" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_TOOL, ""));
                 case "route" -> Optional.of(new RequestKey(RequestKey.Kind.ROUTE, ""));
+                case "all" -> Optional.of(new RequestKey(RequestKey.Kind.ALL, ""));
                 default -> Optional.empty();
             };
         }

@@ -70,6 +70,9 @@ public final class Warnings {
         }
         List<Warning> all = new ArrayList<>(
                 bounded(denied.stream().map(line -> new Warning("", line)).toList()));
+        RouteWarnings.of(document)
+                .forEach(lines -> all.addAll(bounded(
+                        lines.stream().map(line -> new Warning("", line)).toList())));
         all.addAll(bounded(hosts(document)));
         all.addAll(bounded(LoginWarnings.of(document)));
         all.addAll(bounded(AmbiguityWarnings.of(document)));

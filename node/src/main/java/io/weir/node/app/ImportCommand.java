@@ -94,7 +94,8 @@ final class ImportCommand implements Callable<Integer> {
                             || line.verdict() == Conversion.Verdict.NOT_POSSIBLE)
                     .forEach(System.err::println);
             ConfigChecker.Findings found = Main.CheckCommand.checkFiles(
-                    Path.of(""), ConfigReader.read(result.yaml(), "weir.yaml").orThrow());
+                    Path.of(""),
+                    ConfigReader.readTolerantly(result.yaml(), "weir.yaml").orThrow());
             found.warnings().forEach(warning -> System.err.println("the result: warning: " + warning));
             List<String> mistakes = found.mistakes();
             mistakes.forEach(mistake -> System.err.println("the result: " + mistake));

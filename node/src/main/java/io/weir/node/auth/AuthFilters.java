@@ -2,6 +2,7 @@ package io.weir.node.auth;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.model.TokenIssuer;
 import io.weir.node.auth.StripOtherCredentialsFilter.HostCredentials;
 import io.weir.node.auth.decide.AccessCondition;
@@ -118,6 +119,17 @@ public final class AuthFilters {
                 .map(policy -> authorize(policy, route))
                 .toList();
         return (exchange, call) -> rules.stream().allMatch(rule -> rule.wouldAllow(exchange, call));
+    }
+
+    Optional<Filter> grant(CoreRoute route) {
+        RouteDescription described = route.description();
+        if (!described.needsRuleForCustomers()) {
+            return Optional.empty();
+        }
+        return Optional.of(new GrantFilter(described
+                .policies(Policy.Authorize.class)
+                .map(policy -> authorize(policy, route))
+                .toList()));
     }
 
     AuthorizeFilter authorize(Policy.Authorize policy, CoreRoute route) {

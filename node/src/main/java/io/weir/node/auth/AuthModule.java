@@ -1,6 +1,9 @@
 package io.weir.node.auth;
 
+import io.weir.config.expression.Variables;
+import io.weir.config.model.AccessRule;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Use;
 import io.weir.config.parse.AuthenticateReader;
 import io.weir.config.parse.AuthorizeReader;
 import io.weir.config.parse.PolicyKind;
@@ -25,7 +28,19 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class AuthModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
-        return List.of(AuthenticateReader.KIND, AuthorizeReader.KIND);
+        return List.of(
+                AuthenticateReader.KIND.uses((policy, uses) ->
+                        uses.at(Stage.AUTHENTICATE).writes(Use.Part.HEADER, IdentityHeaders.writtenBy(policy))),
+                AuthorizeReader.KIND.uses((policy, uses) ->
+                        policy.rule().headers().forEach(uses.at(Stage.AUTHORIZE_HEADERS)::judgesHeader)));
+    }
+
+    private static Stage stageOf(Policy.Authorize policy) {
+        return policy.rule()
+                        .has(rule -> rule instanceof AccessRule.Cel cel
+                                && cel.variables().contains(Variables.HEADERS))
+                ? Stage.AUTHORIZE_HEADERS
+                : Stage.AUTHORIZE;
     }
 
     @Override
@@ -36,7 +51,13 @@ public final class AuthModule implements NodeModule {
         filters.optional(Stage.SANITIZE, auth::referer);
         filters.optional(Stage.PROTECT, auth::denyWithoutRule);
         filters.perPolicy(Stage.AUTHENTICATE, Policy.Authenticate.class, auth::authenticator);
-        filters.withRoute(Stage.AUTHORIZE, Policy.Authorize.class, auth::authorize);
+        for (Stage stage : List.of(Stage.AUTHORIZE, Stage.AUTHORIZE_HEADERS)) {
+            filters.withRoute(
+                    stage,
+                    Policy.Authorize.class,
+                    (policy, route) -> stageOf(policy) == stage ? auth.authorize(policy, route) : NO_FILTER);
+        }
+        filters.optional(Stage.AUTHORIZE_HEADERS, auth::grant);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ public final class AuthenticateFilter implements Filter {
     private final FailedLoginLimiter guesses;
     private final String wanted;
     private final @Nullable ConsumerScope scope;
+    private final HeaderName[] identityHeaders;
 
     private AuthenticateFilter(
             List<Authenticator> authenticators,
@@ -72,8 +74,10 @@ public final class AuthenticateFilter implements Filter {
             IdentityHeaderTemplates forwarded,
             Revocations revocations,
             FailedLoginLimiter guesses,
-            @Nullable ConsumerScope scope) {
+            @Nullable ConsumerScope scope,
+            HeaderName[] identityHeaders) {
         this.scope = scope;
+        this.identityHeaders = identityHeaders;
         this.guesses = guesses;
         this.authenticators = authenticators.toArray(Authenticator[]::new);
         this.logins = authenticators.stream()
@@ -129,7 +133,10 @@ public final class AuthenticateFilter implements Filter {
                 forwarded,
                 ports.revocations(),
                 guesses,
-                policy.consumerGroups().isEmpty() ? null : new ConsumerScope(policy.consumerGroups(), consumers));
+                policy.consumerGroups().isEmpty() ? null : new ConsumerScope(policy.consumerGroups(), consumers),
+                IdentityHeaders.writtenBy(policy).stream()
+                        .map(HeaderName::loose)
+                        .toArray(HeaderName[]::new));
     }
 
     private static CredentialRequirement need(
@@ -155,6 +162,7 @@ public final class AuthenticateFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
+        exchange.request().reserveHeaders(identityHeaders);
         return freshness.isStale(exchange.nowNanos()) ? awaitRevocations(exchange) : examine(exchange);
     }
 
@@ -176,6 +184,7 @@ public final class AuthenticateFilter implements Filter {
         if (own != null) {
             return own.serve(exchange);
         }
+        CoreContext.of(exchange).beginCredentialCheck(revocations.version());
         return new CredentialCheck(this, exchange, authenticators, need).run();
     }
 
@@ -272,6 +281,7 @@ public final class AuthenticateFilter implements Filter {
 
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        exchange.request().reserveHeaders(identityHeaders);
         if (owner(exchange.head()) != null) {
             note.accept("this is a page of the login, which the gateway serves itself");
             exchange.response().send(302, "", new byte[0]);
@@ -285,6 +295,7 @@ public final class AuthenticateFilter implements Filter {
 
     /** For a request that is only explained: continues as if the caller had sent valid credentials. */
     public Outcome assume(FilterContext exchange, Identity identity) {
+        exchange.request().reserveHeaders(identityHeaders);
         if (isRevoked(identity) || identity.consumer().disabled()) {
             exchange.log().denialReason(isRevoked(identity) ? DenialReason.REVOKED : DenialReason.DISABLED);
             return exchange.deny(UNAUTHENTICATED);

@@ -73,9 +73,9 @@ final class Authenticators {
             by = mtls.by();
             index = consumers;
             for (Consumer consumer : consumers.all()) {
-                Result known = new Result.ValidCredential(consumers.configured(consumer.name(), "mtls"));
                 for (String certificate : consumer.certificates()) {
-                    this.consumers.put(ClientCertificateNames.declared(by, certificate), known);
+                    String name = ClientCertificateNames.declared(by, certificate);
+                    this.consumers.put(name, owner(consumer, name));
                 }
             }
             if (by == Credential.By.SUBJECT_CN) {
@@ -84,6 +84,16 @@ final class Authenticators {
                             consumer.name(), new Result.ValidCredential(consumers.configured(consumer.name(), "mtls")));
                 }
             }
+        }
+
+        private Result owner(Consumer consumer, String name) {
+            Credential.By kind = by; // the identity must not refer to this object
+            return new Result.ValidCredential(index.identity(consumer, "mtls", holder -> declares(holder, kind, name)));
+        }
+
+        private static boolean declares(Consumer consumer, Credential.By by, String name) {
+            return consumer.certificates().stream()
+                    .anyMatch(own -> ClientCertificateNames.declared(by, own).equals(name));
         }
 
         @Override
@@ -118,11 +128,10 @@ final class Authenticators {
         }
 
         private Result whose(String name) {
-            UniqueValue value = UniqueValue.certificate(name);
-            Optional<Consumer> stored = index.stored().find(value).filter(owner -> owner.certificates().stream()
-                    .anyMatch(own -> ClientCertificateNames.declared(by, own).equals(name)));
+            Optional<Consumer> stored =
+                    index.stored().find(UniqueValue.certificate(name)).filter(owner -> declares(owner, by, name));
             if (stored.isPresent()) {
-                return new Result.ValidCredential(index.identity(stored.get(), "mtls", value));
+                return owner(stored.get(), name);
             }
             Result configured = consumers.get(name);
             if (configured != null && !index.isReplaced(configured)) {

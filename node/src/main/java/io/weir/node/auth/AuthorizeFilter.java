@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class AuthorizeFilter implements Filter {
     private static final Problem FORBIDDEN = Problem.of(403, "forbidden", "Access denied");
 
+    private static final ConsumerPlan STRANGER = ConsumerPlan.declared("(stranger)", Set.of(), "");
+
     private final AccessCondition decision;
     private final @Nullable AuthenticateFilter authenticate;
     private final Set<String> challenges;
@@ -78,6 +80,11 @@ public final class AuthorizeFilter implements Filter {
             exchange.deny(FORBIDDEN);
         }
         return Outcome.RESPONDED;
+    }
+
+    /** See {@link AccessCondition#names}. */
+    boolean names(FilterContext exchange) {
+        return decision.names(new RequestSubject(exchange, exchange.identity(), hidden));
     }
 
     /** Whether the caller of this request could make that call. */
@@ -127,6 +134,16 @@ public final class AuthorizeFilter implements Filter {
         /** The same request without an identity. */
         RequestSubject withoutCaller() {
             return new RequestSubject(exchange, null, hidden);
+        }
+
+        @Override
+        public AccessSubject asStranger() {
+            Identity stranger = identity == null
+                    ? null
+                    : new Identity(STRANGER, identity.method(), Set.of(), identity.claims(), identity.requestLines());
+            RequestSubject other = new RequestSubject(exchange, stranger, hidden);
+            other.assumed = assumed;
+            return other;
         }
 
         @Override
@@ -210,7 +227,7 @@ public final class AuthorizeFilter implements Filter {
                 case Variables.METHOD -> method();
                 case Variables.HOST -> head.text(head.hostStart(), head.hostEnd());
                 case Variables.PATH -> head.text(head.pathStart(), head.pathEnd());
-                case Variables.HEADERS -> new RequestHeaderMap(head, hidden);
+                case Variables.HEADERS -> new RequestHeaderMap(exchange.current(), hidden);
                 case Variables.SECURE -> exchange.isSecure();
                 case Variables.ROUTE -> exchange.route().name();
                 case Variables.ADDRESS -> IpAddress.text(head.clientAddress());
@@ -250,7 +267,7 @@ public final class AuthorizeFilter implements Filter {
 
         /**
          * A lazy view of the request headers by lower-case name; repeated values are comma-joined (RFC 9110 §5.3). Omits
-         * credentials, which are secret, and identity headers, which clients could forge.
+         * credentials, which are secret, and the client's copies of identity headers.
          */
         private static final class RequestHeaderMap extends AbstractMap<String, String> {
             private static final HeaderName[] SECRET = {
@@ -302,7 +319,7 @@ public final class AuthorizeFilter implements Filter {
             }
 
             private boolean isHidden(int field) {
-                return isOneOf(SECRET, field) || isOneOf(hidden, field);
+                return isOneOf(SECRET, field) || !head.isSetByPolicy(field) && isOneOf(hidden, field);
             }
 
             private boolean isOneOf(HeaderName[] names, int field) {

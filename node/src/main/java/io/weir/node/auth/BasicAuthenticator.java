@@ -80,10 +80,14 @@ final class BasicAuthenticator implements Authenticator {
         guesses = parts.guesses();
         consumers = parts.consumers();
         for (Consumer consumer : parts.consumers().all()) {
-            consumer.basic()
-                    .ifPresent(own -> add(own.username(), login(own, consumers.configured(consumer.name(), METHOD))));
+            consumer.basic().ifPresent(own -> add(own.username(), login(own, owner(consumer))));
         }
         basic.users().ifPresent(file -> addAll(file, parts));
+    }
+
+    private Identity owner(Consumer consumer) {
+        Optional<Consumer.Basic> checked = consumer.basic();
+        return consumers.identity(consumer, METHOD, holder -> holder.basic().equals(checked));
     }
 
     private static Login login(Consumer.Basic basic, Identity owner) {
@@ -97,7 +101,7 @@ final class BasicAuthenticator implements Authenticator {
         UniqueValue user = new UniqueValue(UniqueValue.Kind.USER, username);
         Consumer stored = consumers.stored().find(user).orElse(null);
         if (stored != null) {
-            Login login = login(stored.basic().orElseThrow(), consumers.identity(stored, METHOD, user));
+            Login login = login(stored.basic().orElseThrow(), owner(stored));
             decoy = login;
             return login;
         }

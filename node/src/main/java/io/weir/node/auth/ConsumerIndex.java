@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +121,7 @@ public final class ConsumerIndex {
 
     private Compiled compile(Consumer consumer) {
         ConsumerPlan plan = ConsumerPlan.of(consumer);
-        Identity identity = configured(plan, API_KEY);
+        Identity identity = identity(plan, API_KEY);
         return new Compiled(
                 consumer,
                 plan,
@@ -137,7 +138,7 @@ public final class ConsumerIndex {
                 Set.copyOf(key.scopes()),
                 Map.of(),
                 owner.requestLines(),
-                owner.lifetime()
+                lifetime(owner.consumer(), holder -> hasValidKey(holder, key.sha256()))
                         .and(revocations.lifetime(Revocations.Kind.API_KEY, key.sha256()))
                         .until(end));
         return new Key(
@@ -158,46 +159,72 @@ public final class ConsumerIndex {
         String sha256 = HexFormat.of().formatHex(hash);
         for (Consumer.ApiKey key : consumer.apiKeys()) {
             if (key.sha256().equals(sha256)) {
-                return key(key, hash, identity(consumer, API_KEY, new UniqueValue(UniqueValue.Kind.API_KEY, sha256)));
+                return key(key, hash, identity(ConsumerPlan.of(consumer), API_KEY));
             }
         }
         return null;
     }
 
-    /** Of a stored consumer. It ends when the consumer is disabled or loses the credential. */
-    Identity identity(Consumer consumer, String method, UniqueValue credential) {
+    private static boolean hasValidKey(Consumer holder, String sha256) {
+        return holder.apiKeys().stream()
+                .anyMatch(key -> key.sha256().equals(sha256)
+                        && key.expires().map(Instant.now()::isBefore).orElse(true));
+    }
+
+    /** Of a stored or configured consumer. It ends when the consumer no longer passes {@code hasCredential}. */
+    Identity identity(Consumer consumer, String method, Predicate<Consumer> hasCredential) {
         ConsumerPlan plan = ConsumerPlan.of(consumer);
-        CredentialLifetime lifetime = new WhileStored(stored, revocations, plan.name(), credential);
-        return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), lifetime);
+        return new Identity(
+                plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), lifetime(plan, hasCredential));
     }
 
     private Identity identity(ConsumerPlan plan, String method) {
         return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), lifetime(plan));
     }
 
-    /** Until the consumer is revoked, or, if it is stored, disabled or deleted. */
-    CredentialLifetime lifetime(ConsumerPlan consumer) {
-        return consumer.declared() && stored.has(consumer.name())
-                ? new WhileStored(stored, revocations, consumer.name(), null)
-                : revocations.lifetime(Revocations.Kind.CONSUMER, consumer.name());
+    /** Until the caller is revoked, or, if it is a consumer, disabled or deleted. */
+    CredentialLifetime lifetime(ConsumerPlan caller) {
+        return lifetime(caller, holder -> true);
     }
 
-    /** Does not refer to the index, since a stream may keep it for many revisions. */
-    private record WhileStored(
-            StoredConsumers stored, Revocations revocations, String name, @Nullable UniqueValue credential)
+    CredentialLifetime lifetime(ConsumerPlan caller, Predicate<Consumer> hasCredential) {
+        return caller.declared()
+                ? new WhileHeld(stored, revocations, caller.name(), caller.key(), hasCredential)
+                : revocations.lifetime(Revocations.Kind.CONSUMER, caller.name());
+    }
+
+    /**
+     * Follows a consumer wherever it is kept, also through a move. Does not refer to the index, since a stream may keep it for many
+     * revisions.
+     */
+    private record WhileHeld(
+            StoredConsumers stored, Revocations revocations, String name, String key, Predicate<Consumer> hasCredential)
             implements CredentialLifetime {
         @Override
         public boolean isRevoked() {
+            return isRevoked(stored.find(name), false);
+        }
+
+        @Override
+        public boolean isRevoked(Function<String, Optional<Consumer>> configured) {
+            return isRevoked(stored.find(name).or(() -> configured.apply(name)), true);
+        }
+
+        private boolean isRevoked(Optional<Consumer> holder, boolean ifAbsent) {
             return revocations.isRevoked(Revocations.Kind.CONSUMER, name)
-                    || (credential == null ? stored.find(name) : stored.find(credential))
-                            .filter(owner -> owner.name().equals(name) && !owner.disabled())
-                            .isEmpty();
+                    || holder.map(one -> one.disabled() || !one.key().equals(key) || !hasCredential.test(one))
+                            .orElse(ifAbsent);
         }
 
         @Override
         public long version() {
             return revocations.version();
         }
+    }
+
+    /** The consumer of this revision with that name, even if a stored one replaces it. */
+    public Optional<Consumer> findConfigured(String name) {
+        return Optional.ofNullable(byName.get(name)).map(Compiled::consumer);
     }
 
     StoredConsumers stored() {
@@ -245,17 +272,7 @@ public final class ConsumerIndex {
         if (compiled == null) {
             throw new IllegalArgumentException("there is no consumer \"" + name + "\"");
         }
-        return configured(compiled.plan, method);
-    }
-
-    private Identity configured(ConsumerPlan plan, String method) {
-        return new Identity(
-                plan,
-                method,
-                Set.of(),
-                Map.of(),
-                IdentityHeaders.lines(plan),
-                revocations.lifetime(Revocations.Kind.CONSUMER, plan.name()));
+        return identity(compiled.plan, method);
     }
 
     /** Whether a stored consumer has the name of this identity. */
@@ -310,9 +327,7 @@ public final class ConsumerIndex {
     /** The key of this consumer whose SHA-256, in hex, passes the test; valid or not. */
     @Nullable
     Key keyOf(String name, Predicate<String> sha256) {
-        Consumer owner = stored.find(name)
-                .or(() -> Optional.ofNullable(byName.get(name)).map(Compiled::consumer))
-                .orElse(null);
+        Consumer owner = stored.find(name).or(() -> findConfigured(name)).orElse(null);
         for (Consumer.ApiKey candidate : owner == null ? List.<Consumer.ApiKey>of() : owner.apiKeys()) {
             if (sha256.test(candidate.sha256())) {
                 Key key = byHash(HexFormat.of().parseHex(candidate.sha256()));

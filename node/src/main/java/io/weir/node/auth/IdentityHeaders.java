@@ -45,6 +45,11 @@ public final class IdentityHeaders {
                 .toArray(HeaderName[]::new);
     }
 
+    /** The headers whose only source is this policy. */
+    static List<String> writtenBy(Policy.Authenticate policy) {
+        return Stream.concat(ALWAYS.stream(), setBy(policy).stream()).toList();
+    }
+
     private static List<String> setBy(Policy.Authenticate policy) {
         List<String> names = new ArrayList<>(policy.forward().keySet());
         policy.requirement().credentials().forEach(credential -> names.addAll(setBy(credential)));

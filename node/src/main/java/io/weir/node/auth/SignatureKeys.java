@@ -62,10 +62,10 @@ final class SignatureKeys {
         this.method = method;
         revocations = parts.ports().revocations();
         for (Consumer consumer : consumers.all()) {
-            Identity owner = consumers.configured(consumer.name(), method);
+
             for (SignatureKey key : consumer.signatureKeys()) {
                 if (accepted.contains(key.algorithm())) {
-                    Key added = key(key, read(consumer, key, secrets), owner);
+                    Key added = key(key, read(consumer, key, secrets), consumer);
                     byId.computeIfAbsent(key.id(), id -> new ArrayList<>(1)).add(added);
                     all.add(added);
                 }
@@ -88,7 +88,9 @@ final class SignatureKeys {
         }
     }
 
-    private Key key(SignatureKey key, VerificationKey verified, Identity owner) {
+    private Key key(SignatureKey key, VerificationKey verified, Consumer consumer) {
+        Identity owner = consumers.identity(consumer, method, holder -> holder.signatureKeys().stream()
+                .anyMatch(own -> own.id().equals(key.id()) && own.material().equals(key.material())));
         return new Key(
                 key.id(),
                 verified,
@@ -105,10 +107,10 @@ final class SignatureKeys {
             List<Key> configured = byId.getOrDefault(id, List.of());
             return configured.isEmpty() || consumers.isReplaced(configured.get(0).known) ? List.of() : configured;
         }
-        Identity owner = consumers.identity(stored, method, value);
+
         List<Key> keys = stored.signatureKeys().stream()
                 .filter(key -> key.id().equals(id) && accepted.contains(key.algorithm()))
-                .map(key -> key(key, parsed.get(key, absent -> read(stored, key, secrets)), owner))
+                .map(key -> key(key, parsed.get(key, absent -> read(stored, key, secrets)), stored))
                 .toList();
         storedDecoy = keys.isEmpty() ? storedDecoy : keys;
         return keys;

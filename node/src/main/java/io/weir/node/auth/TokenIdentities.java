@@ -1,5 +1,6 @@
 package io.weir.node.auth;
 
+import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -88,8 +89,11 @@ final class TokenIdentities {
                 : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
     }
 
-    private CredentialLifetime lifetime(Map<String, Object> claims, ConsumerPlan consumer) {
-        CredentialLifetime credentialLifetime = consumers.lifetime(consumer);
+    private CredentialLifetime lifetime(Map<String, Object> claims, String subject, ConsumerPlan consumer) {
+        Consumer.TokenSubject named = new Consumer.TokenSubject(issuer.apply(claims), subject);
+        CredentialLifetime credentialLifetime = consumer.name().equals(subject)
+                ? consumers.lifetime(consumer)
+                : consumers.lifetime(consumer, holder -> holder.tokens().contains(named));
         String id = Claims.text(claims, "jti");
         return id.isEmpty()
                 ? credentialLifetime
@@ -106,6 +110,6 @@ final class TokenIdentities {
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();
         ConsumerPlan plan = consumerPlan.knownIn(incomplete ? List.of() : keptGroups);
-        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, plan));
+        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, subject, plan));
     }
 }

@@ -45,7 +45,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
     static TablePage of(String table, byte[] from, List<Row> rows) {
         byte[] until =
                 rows.size() < size(table) ? Row.NONE : rows.get(rows.size() - 1).nextKey();
-        return new TablePage(table, from, until, Row.pack(rows));
+        return new TablePage(table, from, until, Row.pack(PolicyTables.saved(table, rows)));
     }
 
     boolean intact() {

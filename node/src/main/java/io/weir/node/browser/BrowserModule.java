@@ -13,23 +13,26 @@ public final class BrowserModule implements CoreModule {
     public List<PolicyKind<?>> kinds() {
         return List.of(
                 PolicyKind.of(
-                        "cors",
-                        BrowserPolicy.Cors.class,
-                        "a mapping such as { origins: [\"https://app.example.com\"] }",
-                        CorsReader::read,
-                        Rule.ONCE_PER_ROUTE),
+                                "cors",
+                                BrowserPolicy.Cors.class,
+                                "a mapping such as { origins: [\"https://app.example.com\"] }",
+                                CorsReader::read,
+                                Rule.ONCE_PER_ROUTE)
+                        .usesNothing(),
                 PolicyKind.of(
-                        "csrf",
-                        BrowserPolicy.Csrf.class,
-                        "a mapping such as { require: true }, or {}",
-                        CsrfReader::read,
-                        Rule.GUARDS),
+                                "csrf",
+                                BrowserPolicy.Csrf.class,
+                                "a mapping such as { require: true }, or {}",
+                                CsrfReader::read,
+                                Rule.GUARDS)
+                        .usesNothing(),
                 PolicyKind.of(
-                        "security-headers",
-                        BrowserPolicy.SecurityHeaders.class,
-                        "a mapping such as { frames: same-origin }, or {}",
-                        SecurityHeadersReader::read,
-                        Rule.ONCE_PER_ROUTE));
+                                "security-headers",
+                                BrowserPolicy.SecurityHeaders.class,
+                                "a mapping such as { frames: same-origin }, or {}",
+                                SecurityHeadersReader::read,
+                                Rule.ONCE_PER_ROUTE)
+                        .usesNothing());
     }
 
     @Override

@@ -4,8 +4,10 @@ import io.weir.node.limits.CombinedKey;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelBodies;
 import io.weir.node.models.ModelRequest;
+import io.weir.node.models.Operations;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.CoreModule;
+import io.weir.node.state.DryRun;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.McpCall;
 import io.weir.node.state.Spending;
@@ -21,20 +23,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Reserves the most that a request can cost before it is forwarded. Its {@link Bill} settles that afterwards. */
+/** Reserves the most that a request can cost before it is forwarded. Its {@link Bill} settles that afterwards. A dry run only looks at the sum. */
 final class BudgetFilter implements Filter {
     private static final Problem EXCEEDED = Problem.of(429, "budget-exceeded", "The budget does not cover the request");
     private static final Problem RESERVED = Problem.of(429, "budget-reserved", "The rest of the budget is reserved");
     private static final Problem NO_PRICE = Problem.of(403, "no-price", "The request has no price");
     private static final Problem UNBOUNDED = Problem.of(400, "unbounded-cost", "The cost of the request has no bound");
-    private static final Set<String> FREE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "DELETE");
 
     private final BudgetPolicy policy;
 
@@ -44,10 +43,13 @@ final class BudgetFilter implements Filter {
     private final KeyReader[] keys;
     private final ClusterState state;
     private final ModelBodies bodies;
+    private final Operations others;
     private final BudgetCounters counters;
     private final @Nullable Thresholds thresholds;
 
-    BudgetFilter(BudgetPolicy policy, BudgetPolicy terms, byte[] routeKey, CoreModule.CoreGateway gateway) {
+    BudgetFilter(BudgetPolicy policy, BudgetPolicy terms, CoreModule.CoreRoute route, CoreModule.CoreGateway gateway) {
+        byte[] routeKey = route.key();
+        others = Operations.of(route.description());
         this.policy = policy;
         this.terms = terms;
         keys = policy.keys().stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new);
@@ -78,23 +80,17 @@ final class BudgetFilter implements Filter {
         }
         ModelApi api = ModelApi.of(exchange.request());
         if (api == null) {
-            return isFree(exchange)
+            return others.has(exchange)
                     ? Outcome.CONTINUE
-                    : deny(exchange, NO_PRICE.withDetail("A budget cannot count this operation."));
+                    : deny(
+                            exchange,
+                            NO_PRICE.withDetail("A budget cannot count this operation, and it is not in "
+                                    + Operations.FIELD + "."));
         }
-        return api.isFree() ? Outcome.CONTINUE : bodies.read(exchange, request -> onModel(exchange, api, request));
-    }
-
-    private static boolean isFree(FilterContext exchange) {
-        return FREE_METHODS.contains(exchange.request().method())
-                && exchange.body().length() == 0
-                && !exchange.isWebSocket();
-    }
-
-    @Override
-    public Outcome explain(FilterContext exchange, Consumer<String> note) {
-        note.accept(isFree(exchange) ? "costs nothing" : "would reserve the most that the body can cost");
-        return Outcome.CONTINUE;
+        if (api.isFree() || DryRun.isReplay(exchange)) {
+            return Outcome.CONTINUE;
+        }
+        return bodies.read(exchange, request -> onModel(exchange, api, request));
     }
 
     private Outcome onTool(CoreContext exchange, String tool) {
@@ -164,6 +160,16 @@ final class BudgetFilter implements Filter {
         long ceiling = policy.amountOf(consumer == null ? "" : consumer.plan());
         String key = key(CombinedKey.of(keys, exchange));
         Instant end = policy.periodEnd(Instant.now());
+        DryRun dry = DryRun.of(exchange);
+        if (dry != null) {
+            return dry.isReplay()
+                    ? Outcome.CONTINUE
+                    : exchange.await(state.sum(key, end), sum -> {
+                        long left = Math.max(0, ceiling + sum.added() - Math.max(sum.taken(), sum.settled()));
+                        dry.note("would reserve " + Money.text(amount) + "; " + Money.text(left) + " left");
+                        return amount <= left ? Outcome.CONTINUE : reject(exchange, amount, ceiling, sum, end);
+                    });
+        }
         Thresholds.Subject subject = thresholds == null ? null : Thresholds.Subject.of(exchange, policy.keys());
         CompletableFuture<Optional<ClusterState.Reservation>> reserved =
                 state.reserve(key, amount, ceiling, end).toCompletableFuture();

@@ -2,6 +2,8 @@ package io.weir.node.budget;
 
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.admin.AdminExtension;
@@ -19,16 +21,19 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Stage;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policy {@code budget}. */
 public final class BudgetModule implements NodeModule {
+    private static final List<RequestKey> BY_ROUTE = List.of(new RequestKey(RequestKey.Kind.ROUTE, ""));
+
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(PolicyKind.of(
@@ -39,7 +44,8 @@ public final class BudgetModule implements NodeModule {
                         Rule.GUARDS,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
-                .checkRoutes(BudgetModule::check));
+                .checkRoutes(BudgetModule::check)
+                .uses((policy, uses) -> uses.at(Stage.BUDGET).judges(policy.keys())));
     }
 
     private static void check(BudgetPolicy policy, PolicyKind.RouteCheck route) {
@@ -61,6 +67,26 @@ public final class BudgetModule implements NodeModule {
                 .forEach(model -> route.mistake(
                         "the budget \"" + policy.name() + "\" has no price for the model " + model,
                         "a price for each model of a provider"));
+    }
+
+    /** A budget with the key {@code route} alone is usually meant as one ceiling. */
+    @Override
+    public List<String> warnings(List<RouteDescription> routes) {
+        Map<String, List<String>> users = new TreeMap<>();
+        for (RouteDescription route : routes) {
+            for (Policy policy : route.allPolicies()) {
+                if (policy instanceof BudgetPolicy budget && budget.keys().equals(BY_ROUTE)) {
+                    users.computeIfAbsent(budget.name(), any -> new ArrayList<>())
+                            .add(route.name());
+                }
+            }
+        }
+        return users.entrySet().stream()
+                .filter(budget -> budget.getValue().size() > 1)
+                .map(budget -> "the budget \"" + budget.getKey() + "\" has key: route, so each of its "
+                        + budget.getValue().size()
+                        + " routes can spend the whole amount; for one ceiling, set `key: all`")
+                .toList();
     }
 
     /** The policy itself if it has prices, or else the first budget of the route that has some. */
@@ -87,7 +113,7 @@ public final class BudgetModule implements NodeModule {
                         policy,
                         terms(policy, gateway.policies(route.policiesAt(Stage.BUDGET), BudgetPolicy.class))
                                 .orElse(policy),
-                        route.key(),
+                        route,
                         gateway));
         filters.optional(
                 Stage.BUDGET,
@@ -100,8 +126,7 @@ public final class BudgetModule implements NodeModule {
         Map<String, Filter> byPlan = new HashMap<>();
         for (Plan plan : gateway.configuration().plans()) {
             BudgetPolicy.of(plan).ifPresent(budget -> terms(budget, ofRoute)
-                    .ifPresent(
-                            terms -> byPlan.put(plan.name(), new BudgetFilter(budget, terms, route.key(), gateway))));
+                    .ifPresent(terms -> byPlan.put(plan.name(), new BudgetFilter(budget, terms, route, gateway))));
         }
         return byPlan.isEmpty() ? Optional.empty() : Optional.of(new PlanBudgetFilter(byPlan));
     }
@@ -112,11 +137,6 @@ public final class BudgetModule implements NodeModule {
             ConsumerPlan consumer = exchange.consumer();
             Filter own = consumer == null ? null : byPlan.get(consumer.plan());
             return own == null ? Outcome.CONTINUE : own.onRequest(exchange);
-        }
-
-        @Override
-        public Outcome explain(FilterContext exchange, Consumer<String> note) {
-            return Outcome.CONTINUE;
         }
     }
 

@@ -4,6 +4,7 @@ import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.models.ByName;
+import io.weir.node.models.Operations;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,9 @@ public record BudgetPolicy(
         ByName<Price> prices,
         ByName<Long> tools,
         Set<String> allowed,
-        int maxBody)
-        implements Policy {
+        int maxBody,
+        Operations otherOperations)
+        implements Policy, Operations.Source {
     @Override
     public List<RequestKey> requestKeys() {
         return keys;
@@ -45,7 +47,8 @@ public record BudgetPolicy(
                         new ByName<>(Map.of()),
                         new ByName<>(Map.of()),
                         Set.of(),
-                        0));
+                        0,
+                        new Operations(List.of())));
     }
 
     long amountOf(String plan) {

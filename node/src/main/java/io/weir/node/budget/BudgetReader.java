@@ -7,6 +7,7 @@ import io.weir.config.parse.RateLimitReader;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.models.ByName;
 import io.weir.node.models.ModelBodies;
+import io.weir.node.models.Operations;
 import io.weir.protocol.admin.Money;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +49,8 @@ final class BudgetReader {
                 Set.copyOf(fields.oneOrMore(
                         "allow-unbounded", "names of fields, content and tools, or \"*\"", text -> ByName.pattern(text)
                                 .filter(word -> word.indexOf('*') <= 0))),
-                ModelBodies.maxBytes(fields));
+                ModelBodies.maxBytes(fields),
+                Operations.read(fields));
         if (!policy.hasPrices() && (fields.has("allow-unbounded") || fields.has("max-body"))) {
             fields.missing("prices", "prices beside allow-unbounded and max-body");
         }

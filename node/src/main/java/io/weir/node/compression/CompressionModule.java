@@ -1,5 +1,6 @@
 package io.weir.node.compression;
 
+import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.PolicyModule;
@@ -12,18 +13,20 @@ public final class CompressionModule implements PolicyModule {
     public List<PolicyKind<?>> kinds() {
         return List.of(
                 PolicyKind.of(
-                        "compress",
-                        CodingPolicy.Compress.class,
-                        "a mapping, {} with the defaults",
-                        CodingPolicyReader::compress,
-                        Rule.ONCE_PER_ROUTE,
-                        Rule.VARIES_RESPONSES),
+                                "compress",
+                                CodingPolicy.Compress.class,
+                                "a mapping, {} with the defaults",
+                                CodingPolicyReader::compress,
+                                Rule.ONCE_PER_ROUTE,
+                                Rule.VARIES_RESPONSES)
+                        .usesNothing(),
                 PolicyKind.of(
-                        "decompress",
-                        CodingPolicy.Decompress.class,
-                        "a mapping, {} with the defaults",
-                        CodingPolicyReader::decompress,
-                        Rule.ONCE_PER_ROUTE));
+                                "decompress",
+                                CodingPolicy.Decompress.class,
+                                "a mapping, {} with the defaults",
+                                CodingPolicyReader::decompress,
+                                Rule.ONCE_PER_ROUTE)
+                        .uses((policy, uses) -> uses.at(Stage.DECOMPRESS).writes(Use.Part.BODY_FORMAT)));
     }
 
     @Override

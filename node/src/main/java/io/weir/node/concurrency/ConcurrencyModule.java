@@ -22,7 +22,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class ConcurrencyModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
-        return List.of(ConcurrencyReader.KIND);
+        return List.of(ConcurrencyReader.KIND.uses(
+                (policy, uses) -> uses.at(Stage.RATE_LIMIT).judges(policy.keys())));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
+import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.HiddenValues;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts;
@@ -270,6 +271,7 @@ public final class ConfigChanges {
         }
         Configuration next = validate(options.caller(), base, after);
         if (!first.change.restores()) {
+            Conflicts.requireNoNew(base.document(), next, Parts.MAIN);
             ConsumerMove.requireNoConflict(ports.consumers().consumers(), base.document(), next.document());
         }
         if (after.pending().isPresent()

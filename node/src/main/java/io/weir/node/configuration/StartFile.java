@@ -4,6 +4,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
+import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.Parts;
@@ -115,6 +116,7 @@ public final class StartFile {
             boolean known = Files.exists(applied) && Files.readString(applied).equals(hash);
             Configuration wanted = parse(file, parts.with(Parts.MAIN, text).stored(), config::read);
             if ((live.revision() == 0 || always && !known) && base.orElse(main).equals(main)) {
+                Conflicts.requireNoNew(live.document(), wanted, file.toString());
                 apply(wanted, hash, main, live.revision());
             } else if (!wanted.document().equals(live.document())) {
                 LOG.warn(

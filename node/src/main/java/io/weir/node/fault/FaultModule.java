@@ -10,7 +10,8 @@ public final class FaultModule implements PolicyModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(PolicyKind.of(
-                "fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read));
+                        "fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read)
+                .usesNothing());
     }
 
     @Override

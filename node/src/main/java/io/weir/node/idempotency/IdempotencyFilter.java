@@ -1,8 +1,10 @@
 package io.weir.node.idempotency;
 
 import io.weir.config.model.RequestKey;
+import io.weir.node.idempotency.FingerprintFilter.Fingerprint;
 import io.weir.node.idempotency.KeyState.Kind;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.DryRun;
 import io.weir.node.state.KeyReader;
 import io.weir.policy.api.ClusterRecords;
 import io.weir.policy.api.Filter;
@@ -15,7 +17,6 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.StructuredField;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -68,17 +69,12 @@ final class IdempotencyFilter implements Filter {
     }
 
     @Override
-    public Outcome onRequest(FilterContext exchange) {
-        return decide(exchange, null);
+    public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        return DryRun.isReplay(exchange) ? Outcome.CONTINUE : onRequest(exchange);
     }
 
     @Override
-    public Outcome explain(FilterContext exchange, Consumer<String> note) {
-        return decide(exchange, note);
-    }
-
-    /** @param note null unless the request is only explained */
-    private Outcome decide(FilterContext exchange, @Nullable Consumer<String> note) {
+    public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
         if (!policy.methods().contains(head.methodText())) {
             return Outcome.CONTINUE;
@@ -94,15 +90,12 @@ final class IdempotencyFilter implements Filter {
             return exchange.deny(INVALID.withDetail(
                     "Expected one header " + policy.header() + " with 1 to 255 printable ASCII characters"));
         }
-        String consumer = consumer(exchange.identity());
+        Identity identity = exchange.identity();
+        String consumer = identity == null ? null : identity.ownerKey();
         String scoped = policy.scope().kind() == RequestKey.Kind.CONSUMER ? consumer : scope(exchange);
         if (scoped == null) {
             return exchange.deny(
                     INVALID.withDetail("Keys belong to a " + policy.scope() + ", and the request has none"));
-        }
-        if (note != null) {
-            note.accept("forwards it only if its key is new, without retries once it is sent");
-            return Outcome.CONTINUE;
         }
         CoreContext core = CoreContext.of(exchange);
         // A consumer has one share of the store, however many scopes it has.
@@ -121,17 +114,6 @@ final class IdempotencyFilter implements Filter {
         return KEY.matcher(key).matches() ? key : null;
     }
 
-    /** Anonymous callers may share a consumer, and the subjects of two issuers may have the same name. */
-    private static @Nullable String consumer(@Nullable Identity identity) {
-        if (identity == null || identity.method().equals("anonymous")) {
-            return null;
-        }
-        String name = identity.consumer().name();
-        return identity.consumer().declared()
-                ? name
-                : identity.method() + " " + identity.claims().getOrDefault("iss", "") + "\n" + name;
-    }
-
     private @Nullable String scope(FilterContext exchange) {
         if (policy.scope().kind() == RequestKey.Kind.ROUTE) {
             return exchange.route().name();
@@ -147,15 +129,17 @@ final class IdempotencyFilter implements Filter {
         private final CoreContext exchange;
         private final String owner;
         private final String key;
-        private final byte[] fingerprint;
+        private final Fingerprint fingerprint;
+        private final @Nullable DryRun dry;
         private final long waitEndNanos = System.nanoTime() + policy.maxWait().toNanos();
         private long pollNanos = FIRST_POLL_NANOS;
 
         /** A claim that the request has not received yet. */
         private @Nullable CompletionStage<ClusterRecords.Result> pending;
 
-        Lookup(CoreContext exchange, String owner, String key, byte[] fingerprint) {
+        Lookup(CoreContext exchange, String owner, String key, Fingerprint fingerprint) {
             this.exchange = exchange;
+            dry = DryRun.of(exchange);
             this.owner = owner;
             this.key = key;
             this.fingerprint = fingerprint;
@@ -173,8 +157,13 @@ final class IdempotencyFilter implements Filter {
         }
 
         Outcome claim() {
-            byte[] running =
-                    KeyState.withoutResponse(Kind.RUNNING, fingerprint, 0).encode();
+            if (dry != null) {
+                dry.note("forwards it only if its key is new, without retries once it is sent");
+                return exchange.await(records.get(owner, key), found -> found.map(this::onFound)
+                        .orElse(Outcome.CONTINUE));
+            }
+            byte[] running = KeyState.withoutResponse(Kind.RUNNING, fingerprint.digest(), 0)
+                    .encode();
             pending = records.claim(owner, key, running);
             return exchange.await(pending, this::onClaim);
         }
@@ -182,7 +171,7 @@ final class IdempotencyFilter implements Filter {
         private Outcome onClaim(ClusterRecords.Result result) {
             pending = null;
             if (result instanceof ClusterRecords.Claim claim) {
-                FirstRequest.begin(exchange, claim, fingerprint, policy.maxResponseBytes());
+                FirstRequest.begin(exchange, claim, fingerprint.digest(), policy.maxResponseBytes());
                 return Outcome.CONTINUE;
             }
             return result instanceof ClusterRecords.Found found
@@ -192,7 +181,7 @@ final class IdempotencyFilter implements Filter {
 
         private Outcome onFound(ClusterRecords.Found found) {
             KeyState state = KeyState.decode(found.value());
-            if (!Arrays.equals(state.fingerprint(), fingerprint)) {
+            if (!fingerprint.matches(state.fingerprint())) {
                 return exchange.deny(REUSED);
             }
             return switch (state.kind()) {
@@ -207,7 +196,7 @@ final class IdempotencyFilter implements Filter {
 
         private Outcome waitOrDeny() {
             long left = waitEndNanos - System.nanoTime();
-            if (left <= 0) {
+            if (left <= 0 || dry != null) {
                 exchange.response().addHeader("Retry-After", "1");
                 return exchange.deny(IN_USE);
             }
@@ -221,6 +210,11 @@ final class IdempotencyFilter implements Filter {
         }
 
         private Outcome replay(KeyState state) {
+            if (dry != null) {
+                dry.note("the stored response of this key is replayed");
+                exchange.response().send(state.status(), "", new byte[0]);
+                return Outcome.RESPONDED;
+            }
             byte[] lines = ("HTTP/1.1 " + state.status() + " \r\n"
                             + new String(state.headers(), StandardCharsets.ISO_8859_1)
                             + (state.trailers().length == 0 ? "Content-Length: " + state.body().length + "\r\n" : "")

@@ -29,7 +29,8 @@ public final class IdempotencyModule implements PolicyModule {
                         PolicyKind.Rule.ONCE_PER_ROUTE,
                         PolicyKind.Rule.NEEDS_UPSTREAM)
                 .needsConsumer(policy -> policy.scope().requiresConsumer())
-                .checkRoutes(IdempotencyModule::check));
+                .checkRoutes(IdempotencyModule::check)
+                .uses((policy, uses) -> uses.at(Stage.IDEMPOTENCY).judges(List.of(policy.scope()))));
     }
 
     @Override

@@ -2,7 +2,10 @@ package io.weir.node.idempotency;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import io.weir.node.state.Replaying;
 import io.weir.policy.api.ClusterRecords;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.RequestHead;
 import java.time.Duration;
 import java.util.List;
 
@@ -25,7 +28,11 @@ public record IdempotencyPolicy(
         int maxResponseBytes,
         long maxStoreBytes,
         double clientShare)
-        implements Policy {
+        implements Policy, Replaying {
+    @Override
+    public boolean mayReplay(RequestHead head) {
+        return methods.contains(head.methodText()) && head.indexOf(HeaderName.of(header), 0) >= 0;
+    }
 
     ClusterRecords.Terms terms() {
         return new ClusterRecords.Terms(

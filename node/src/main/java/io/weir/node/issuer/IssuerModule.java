@@ -28,7 +28,8 @@ public final class IssuerModule implements CoreModule {
                         "a mapping such as { issuer: https://api.example.com/oauth }",
                         TokenEndpoint::read,
                         Rule.TARGET)
-                .checkRoutes(IssuerModule::check));
+                .checkRoutes(IssuerModule::check)
+                .usesNothing());
     }
 
     private static void check(TokenEndpoint endpoint, PolicyKind.RouteCheck route) {

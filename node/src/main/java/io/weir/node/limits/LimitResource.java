@@ -131,6 +131,7 @@ public final class LimitResource implements AdminExtension {
         byte[] plain = text.getBytes(StandardCharsets.UTF_8);
         return switch (key.kind()) {
             case HEADER, COOKIE, QUERY, PATH, CLAIM, ROUTE, MCP_METHOD, MCP_TOOL -> plain;
+            case ALL -> RequestKey.EVERYTHING.getBytes(StandardCharsets.UTF_8);
             case ADDRESS ->
                 address(text)
                         .orElseThrow(() -> AdminException.badRequest(

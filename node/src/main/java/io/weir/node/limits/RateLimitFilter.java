@@ -8,6 +8,7 @@ import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.Replaying;
 import io.weir.node.state.Thresholds;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
@@ -23,9 +24,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +48,11 @@ public final class RateLimitFilter implements Filter {
     private final KeyReader[] keys;
     private final CompiledRateLimit terms;
 
+    /** The policy of the route that may replay a request, and the terms for such a request. */
+    private final @Nullable Replaying replaying;
+
+    private final @Nullable CompiledRateLimit termsIfReplayable;
+
     /** Per-loop scratch space, valid within one call. */
     private static final class Scratch {
         final LimitStatus response = new LimitStatus();
@@ -53,8 +62,33 @@ public final class RateLimitFilter implements Filter {
 
     /** @param routeKey the value for the {@code route} key */
     public RateLimitFilter(List<RequestKey> keys, CompiledRateLimit terms, byte[] routeKey) {
-        this.keys = keys.stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new);
+        this(keys.stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new), terms, null, null);
+    }
+
+    private RateLimitFilter(
+            KeyReader[] keys,
+            CompiledRateLimit terms,
+            @Nullable Replaying replaying,
+            @Nullable CompiledRateLimit termsIfReplayable) {
+        this.keys = keys;
         this.terms = terms;
+        this.replaying = replaying;
+        this.termsIfReplayable = termsIfReplayable;
+    }
+
+    /** The same filter, but it leaves the quota of a request that may be replayed to {@link #after}. */
+    RateLimitFilter before(Replaying policy) {
+        return new RateLimitFilter(keys, terms, policy, terms.only(true, false));
+    }
+
+    /** Counts only that quota. It runs when the request has turned out to be new. */
+    RateLimitFilter after(Replaying policy) {
+        return new RateLimitFilter(keys, terms.only(false, false), policy, terms.only(false, true));
+    }
+
+    private CompiledRateLimit termsOf(FilterContext exchange) {
+        boolean replayable = replaying != null && replaying.mayReplay(exchange.head());
+        return (replayable ? Objects.requireNonNull(termsIfReplayable) : terms).of(exchange.consumer());
     }
 
     @Override
@@ -64,7 +98,7 @@ public final class RateLimitFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        if (!appliesTo(exchange)) {
+        if (!KeyReader.apply(keys, exchange)) {
             return Outcome.CONTINUE;
         }
         Scratch scratch = SCRATCH.get();
@@ -88,17 +122,19 @@ public final class RateLimitFilter implements Filter {
         return admit(exchange, scratch.key.array(), 0, scratch.key.length(), scratch.response);
     }
 
-    public boolean appliesTo(FilterContext exchange) {
-        return KeyReader.apply(keys, exchange);
-    }
-
-    /** The bytes that {@link #onRequest} counts the request under. */
-    public byte[] key(FilterContext exchange) {
-        return CombinedKey.of(keys, exchange);
+    @Override
+    public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        if (!KeyReader.apply(keys, exchange)) {
+            note.accept("does not count this request");
+            return Outcome.CONTINUE;
+        }
+        CompiledRateLimit own = termsOf(exchange);
+        return LimitExplanation.decide(
+                exchange, own.policy, CombinedKey.of(keys, exchange), own.counts(LIMITED), own.counts(EXCEEDED));
     }
 
     private Outcome admit(FilterContext exchange, byte[] key, int start, int end, LimitStatus status) {
-        CompiledRateLimit own = terms.of(exchange.consumer());
+        CompiledRateLimit own = termsOf(exchange);
         exchange.log().cost(own.cost.tokens());
         for (int i = 0; i < own.meters.length; i++) {
             Admission admission = own.meters[i].limiter.admit(key, start, end, exchange.nowNanos(), status);
@@ -111,7 +147,7 @@ public final class RateLimitFilter implements Filter {
                 return outcome;
             }
         }
-        if (!own.cost.isFixed()) {
+        if (!own.cost.isFixed() && (own.meters.length > 0 || replaying == null)) {
             new PendingRequest(exchange, own, Arrays.copyOfRange(key, start, end), own.meters.length).watchCost();
         }
         return Outcome.CONTINUE;
@@ -335,6 +371,7 @@ public final class RateLimitFilter implements Filter {
 
     /** The limiters of a policy, with its per-plan overrides. Immutable. */
     public static final class CompiledRateLimit {
+        private final Policy.RateLimit policy;
         private final String name;
         private final Limiters limiters;
         private final boolean shadow;
@@ -352,6 +389,7 @@ public final class RateLimitFilter implements Filter {
         }
 
         CompiledRateLimit(Policy.RateLimit policy, Limiters limiters, Optional<Thresholds> thresholds) {
+            this.policy = policy;
             this.limiters = limiters;
             name = policy.name();
             shadow = policy.shadow();
@@ -362,6 +400,29 @@ public final class RateLimitFilter implements Filter {
             ofPlans = policy.plans().keySet().stream()
                     .map(plan -> new CompiledRateLimit(policy.ofPlan(plan), limiters, thresholds))
                     .toArray(CompiledRateLimit[]::new);
+        }
+
+        private CompiledRateLimit(CompiledRateLimit whole, boolean rate, boolean quota) {
+            policy = whole.policy;
+            limiters = whole.limiters;
+            name = whole.name;
+            shadow = whole.shadow;
+            cost = whole.cost;
+            costHeader = whole.costHeader;
+            meters = Stream.of(whole.meters)
+                    .filter(meter -> meter.problem.equals(LIMITED) ? rate : quota)
+                    .toArray(Meter[]::new);
+            plans = whole.plans;
+            ofPlans =
+                    Stream.of(whole.ofPlans).map(plan -> plan.only(rate, quota)).toArray(CompiledRateLimit[]::new);
+        }
+
+        CompiledRateLimit only(boolean rate, boolean quota) {
+            return new CompiledRateLimit(this, rate, quota);
+        }
+
+        private boolean counts(Problem denial) {
+            return Stream.of(meters).anyMatch(meter -> meter.problem.equals(denial));
         }
 
         private static Meter[] meters(Policy.RateLimit policy, Limiters limiters, Optional<Thresholds> thresholds) {

@@ -10,6 +10,7 @@ import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.NodeServices;
+import io.weir.node.state.Replaying;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Thresholds;
 import io.weir.node.support.Metrics;
@@ -21,13 +22,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policy {@code rate-limit}. */
 public final class RateLimitModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
-        return List.of(RateLimitReader.KIND);
+        return List.of(RateLimitReader.KIND.uses(
+                (policy, uses) -> uses.at(Stage.RATE_LIMIT).judges(policy.keys())));
     }
 
     @Override
@@ -42,18 +46,37 @@ public final class RateLimitModule implements NodeModule {
             }
         }
         Map<String, Filter> shared = new HashMap<>();
-        // Quotas come last, so that requests which a rate denies do not use them.
-        filters.withRoute(
-                Stage.RATE_LIMIT,
-                Policy.RateLimit.class,
-                Comparator.comparing(limit -> limit.withPlanLimits()
-                        .anyMatch(own -> own.allowance().quota().isPresent())),
-                (policy, route) -> route.keyed(
+        BiFunction<Policy.RateLimit, CoreRoute, RateLimitFilter> whole =
+                (policy, route) -> (RateLimitFilter) route.keyed(
                         policy,
                         policy.keys(),
                         shared,
                         key -> new RateLimitFilter(
-                                policy.keys(), Objects.requireNonNull(limits.get(policy.name())), key)));
+                                policy.keys(), Objects.requireNonNull(limits.get(policy.name())), key));
+        // Quotas come last, so that requests which a rate denies do not use them.
+        filters.withRoute(
+                Stage.RATE_LIMIT,
+                Policy.RateLimit.class,
+                Comparator.comparing(RateLimitModule::hasQuota),
+                (policy, route) -> replaying(policy, route)
+                        .map(other -> whole.apply(policy, route).before(other))
+                        .orElseGet(() -> whole.apply(policy, route)));
+        filters.withRoute(Stage.QUOTA_OF_NEW, Policy.RateLimit.class, (policy, route) -> replaying(policy, route)
+                .<Filter>map(other -> whole.apply(policy, route).after(other))
+                .orElse(NO_FILTER));
+    }
+
+    private static boolean hasQuota(Policy.RateLimit limit) {
+        return limit.withPlanLimits().anyMatch(own -> own.allowance().quota().isPresent());
+    }
+
+    /** The policy of the route whose replays must not use this quota. */
+    private static Optional<Replaying> replaying(Policy.RateLimit limit, CoreRoute route) {
+        return route.description().allPolicies().stream()
+                .filter(Replaying.class::isInstance)
+                .map(Replaying.class::cast)
+                .filter(any -> hasQuota(limit) && route.policies().contains(limit.name()))
+                .findFirst();
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class MaintenanceModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
-        return List.of(ErrorPolicyReader.MAINTENANCE);
+        return List.of(ErrorPolicyReader.MAINTENANCE.usesNothing());
     }
 
     @Override

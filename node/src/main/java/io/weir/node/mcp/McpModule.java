@@ -2,6 +2,7 @@ package io.weir.node.mcp;
 
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.auth.AuthFilters;
@@ -14,15 +15,10 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /** The policy {@code mcp}. */
 public final class McpModule implements CoreModule {
     private static final int MAX_WAITING = 256;
-
-    /** They would change a call after it was judged, or give one caller's response to another. */
-    private static final Set<String> CONFLICTING = Set.of("cache", "decompress", "grpc-web", "transcode", "transform");
 
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -35,7 +31,11 @@ public final class McpModule implements CoreModule {
                         Rule.ONCE_PER_ROUTE,
                         Rule.NEEDS_UPSTREAM,
                         Rule.READS_MCP)
-                .checkRoutes(McpModule::check));
+                .checkRoutes(McpModule::check)
+                .uses((policy, uses) -> uses.at(Stage.MCP)
+                        .judges(Use.Part.BODY)
+                        .judges(Use.Part.BODY_FORMAT)
+                        .judges(Use.Part.RECIPIENT)));
     }
 
     @Override
@@ -75,11 +75,6 @@ public final class McpModule implements CoreModule {
 
     private static void check(McpPolicy policy, PolicyKind.RouteCheck route) {
         String owner = "\"" + policy.name() + "\"";
-        Stream.concat(route.policies().stream(), route.backendPolicies().stream())
-                .map(other -> PolicyKind.of(other).word())
-                .filter(CONFLICTING::contains)
-                .distinct()
-                .forEach(kind -> route.mistake(owner + " cannot be combined with " + kind, "a route without " + kind));
         for (Policy other : route.policies()) {
             if (other instanceof Policy.Authenticate authenticate
                     && authenticate.requirement().credentials().stream().anyMatch(McpModule::acceptsAnyAudience)) {

@@ -1,8 +1,11 @@
 package io.weir.node.models;
 
 import io.weir.policy.api.UpstreamRequest;
+import io.weir.protocol.http.value.PercentEncoding;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of model APIs whose requests and usage Weir can read. They are known by the end of their path. */
@@ -32,16 +35,34 @@ public enum ModelApi {
 
     /** Null for any other request. */
     public static @Nullable ModelApi of(UpstreamRequest request) {
-        String path = request.path();
+        String path = withoutTrailingSlash(request.path());
         for (ModelApi api : ALL) {
             if (path.endsWith(api.suffix)) {
-                return request.method().equals("POST")
-                                && PLAIN_PATH.matcher(path).matches()
-                        ? api
-                        : null;
+                return request.method().equals("POST") && isPlain(path) ? api : null;
             }
         }
         return null;
+    }
+
+    /** Whether a lenient backend could take the request for one of these operations, although {@link #of} does not. */
+    static boolean resembles(UpstreamRequest request) {
+        String method = request.method();
+        String path = PercentEncoding.decodeBytes(request.path(), false)
+                .toLowerCase(Locale.ROOT)
+                .replace('\\', '/')
+                .replaceAll(";[^/]*", "")
+                .replaceAll("/+", "/")
+                .replaceFirst("(\\.\\w*)?[/.\\s]*$", "");
+        return (method.equals("POST") || method.equals("PUT") || method.equals("PATCH"))
+                && Stream.of(ALL).anyMatch(api -> path.endsWith(api.suffix));
+    }
+
+    static boolean isPlain(String path) {
+        return PLAIN_PATH.matcher(path).matches();
+    }
+
+    static String withoutTrailingSlash(String path) {
+        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 
     public boolean isFree() {

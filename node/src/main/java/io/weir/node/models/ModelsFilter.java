@@ -1,6 +1,7 @@
 package io.weir.node.models;
 
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.DryRun;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.ParsedResponse;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Sends a request to the first provider of its model that has not paused, and to the next one if that fails. */
 final class ModelsFilter implements Filter {
     private static final Problem UNKNOWN = Problem.of(404, "model-not-found", "There is no such model");
+    private static final Problem NO_OPERATION = Problem.of(404, "operation-not-found", "There is no such operation")
+            .withDetail("Send POST with the path as the provider documents it.");
+    private static final Problem NOT_PASSED = Problem.of(403, "operation-not-allowed", "The operation is not allowed")
+            .withDetail("The route passes only requests for a model, and those in " + Operations.FIELD + ".");
     private static final Problem PAUSED =
             Problem.of(429, "providers-paused", "All providers of the model have asked for a pause");
 
@@ -20,7 +25,11 @@ final class ModelsFilter implements Filter {
     private final ModelBodies bodies;
     private final ProviderPauses pauses;
 
-    ModelsFilter(ModelsPolicy policy, ModelBodies bodies, ProviderPauses pauses) {
+    /** Null if the route gives its own upstreams no credentials, so that it can pass every other operation. */
+    private final @Nullable Operations others;
+
+    ModelsFilter(ModelsPolicy policy, ModelBodies bodies, ProviderPauses pauses, @Nullable Operations others) {
+        this.others = others;
         this.policy = policy;
         this.bodies = bodies;
         this.pauses = pauses;
@@ -34,15 +43,26 @@ final class ModelsFilter implements Filter {
             return begun.send();
         }
         ModelApi api = ModelApi.of(exchange.request());
-        return api == null ? Outcome.CONTINUE : bodies.read(exchange, request -> route(exchange, api, request));
+        if (api != null) {
+            return bodies.read(exchange, request -> route(exchange, api, request));
+        }
+        Problem problem = ModelApi.resembles(exchange.request())
+                ? NO_OPERATION
+                : others == null || others.has(exchange) ? null : NOT_PASSED;
+        if (problem == null) {
+            return Outcome.CONTINUE;
+        }
+        exchange.log().deniedBy(policy.name());
+        return exchange.deny(problem);
     }
 
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
-        if (ModelApi.of(exchange.request()) != null) {
-            note.accept("the model in the body chooses the upstream");
+        if (ModelApi.of(exchange.request()) == null) {
+            return onRequest(exchange);
         }
-        return Outcome.CONTINUE;
+        note.accept("the model in the body chooses the upstream");
+        return DryRun.isReplay(exchange) ? Outcome.CONTINUE : onRequest(exchange);
     }
 
     private Outcome route(CoreContext exchange, ModelApi api, ModelRequest request) {

@@ -1,8 +1,9 @@
 package io.weir.node.models;
 
-import io.weir.config.model.FieldEdits;
-import io.weir.config.model.Policy;
-import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Use;
+import io.weir.config.model.Uses;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.admin.NodeModule;
@@ -12,7 +13,9 @@ import io.weir.node.state.NodeServices;
 import io.weir.node.support.Metrics;
 import io.weir.policy.api.Stage;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -28,22 +31,33 @@ public final class ModelsModule implements NodeModule {
                         Rule.ONCE_PER_ROUTE,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
-                .checkRoutes(ModelsModule::check));
+                .uses((policy, uses) -> uses.at(Stage.MODELS).writes(Use.Part.UPSTREAM)));
     }
 
-    private static void check(ModelsPolicy policy, PolicyKind.RouteCheck route) {
-        Stream<FieldEdits> ofPolicies = route.policies().stream()
-                .flatMap(other -> other instanceof Policy.Headers headers
-                        ? Stream.of(headers.request())
-                        : other instanceof RewritePolicy rewrite
-                                ? Stream.of(rewrite.request().secrets())
-                                : Stream.empty());
-        if (Stream.concat(route.headerEdits().stream(), ofPolicies)
-                .anyMatch(edits -> !edits.secrets().isEmpty())) {
-            route.mistake(
-                    "\"" + policy.name() + "\" would send the route's secret headers to all its providers",
-                    "credentials on each upstream");
-        }
+    @Override
+    public List<String> warnings(List<RouteDescription> routes) {
+        return routes.stream()
+                .filter(route -> !route.chosenUpstreams().isEmpty()
+                        && route.action() instanceof Route.Action.Forward forward
+                        && forward.targets().size() > 1)
+                .map(
+                        route -> route.label()
+                                + ": the weights of `to` do not apply to requests for a model, because `models` chooses their upstream")
+                .toList();
+    }
+
+    /** Whether the requests that go to the route's own upstreams get a credential from the gateway. */
+    private static boolean lendsCredentials(CoreRoute route) {
+        RouteDescription described = route.description();
+        Uses own = new Uses("");
+        described.requestEdits().forEach(own::writes);
+        return Stream.of(route.targets())
+                        .anyMatch(target -> target.model().credentials().isPresent())
+                || Stream.concat(
+                                own.list().stream(),
+                                described.allPolicies().stream()
+                                        .flatMap(policy -> PolicyKind.of(policy).usesOf(policy).stream()))
+                        .anyMatch(use -> use.part() == Use.Part.UPSTREAM && use.role() != Use.Role.WRITES);
     }
 
     @Override
@@ -53,11 +67,15 @@ public final class ModelsModule implements NodeModule {
                 route -> gateway.policies(route.policiesAt(Stage.MODELS), ModelsPolicy.class).stream()
                         .findAny()
                         .map(any -> ModelErrors.INSTANCE));
-        filters.perPolicy(
+        Map<String, ModelBodies> bodies = new HashMap<>();
+        filters.withRoute(
                 Stage.MODELS,
                 ModelsPolicy.class,
-                policy -> new ModelsFilter(
-                        policy, new ModelBodies(policy.maxBody(), gateway), gateway.service(ProviderPauses.class)));
+                (policy, route) -> new ModelsFilter(
+                        policy,
+                        bodies.computeIfAbsent(policy.name(), name -> new ModelBodies(policy.maxBody(), gateway)),
+                        gateway.service(ProviderPauses.class),
+                        lendsCredentials(route) ? Operations.of(route.description()) : null));
     }
 
     @Override

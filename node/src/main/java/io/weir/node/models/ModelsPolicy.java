@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The policy {@code models}: the providers of each model, in the order in which they are tried. */
-public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBody) implements Policy {
+public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBody, Operations otherOperations)
+        implements Policy, Operations.Source {
     private static final String ROUTE = "a mapping such as { model: gpt-*, to: openai }";
     private static final String PROVIDER = "a mapping such as { upstream: openai, model: gpt-5 }";
     private static final int MAX_PROVIDERS = 8;
@@ -42,7 +43,8 @@ public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBo
         if (!fields.has("routes") || fields.isEmptyList("routes")) {
             fields.missing("routes", "a list, each item " + ROUTE);
         }
-        ModelsPolicy policy = new ModelsPolicy(name, new ByName<>(routes), ModelBodies.maxBytes(fields));
+        ModelsPolicy policy =
+                new ModelsPolicy(name, new ByName<>(routes), ModelBodies.maxBytes(fields), Operations.read(fields));
         fields.end();
         return policy;
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class ErrorPagesModule implements CoreModule {
     @Override
     public List<PolicyKind<?>> kinds() {
-        return List.of(ErrorPolicyReader.ERRORS);
+        return List.of(ErrorPolicyReader.ERRORS.usesNothing());
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ final class ClusterSums {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long DAY_MILLIS = 86_400_000;
     private static final long STOP_SECONDS = 3;
+    private static final int KEY_BYTES = 2 * Long.BYTES;
     private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final ActorSystem<?> system;
@@ -150,10 +152,29 @@ final class ClusterSums {
     /** Part of the stored format. */
     private static byte[] row(SumKey key, SumLedger.Count count) {
         boolean plain = count == SumLedger.Count.TAKEN;
-        ByteBuffer row = ByteBuffer.allocate(2 * Long.BYTES + (plain ? 0 : 1))
+        ByteBuffer row = ByteBuffer.allocate(KEY_BYTES + (plain ? 0 : 1))
                 .putLong(key.high())
                 .putLong(key.low());
         return (plain ? row : row.put((byte) (count == SumLedger.Count.SETTLED ? 's' : 'a'))).array();
+    }
+
+    /** Whether the row has what nodes have taken, with their credit and their reservations. */
+    static boolean isTaken(Row row) {
+        return row.key().length == KEY_BYTES;
+    }
+
+    /** The rows of a backup, where only what was settled counts as taken. Backups of release 0.4.0 have the reservations too. */
+    static List<Row> restored(List<Row> saved) {
+        List<Row> rows = new ArrayList<>();
+        for (Row row : saved) {
+            if (row.key().length == KEY_BYTES + 1 && row.key()[KEY_BYTES] == 's') {
+                rows.add(new Row(Arrays.copyOf(row.key(), KEY_BYTES), row.value()));
+            }
+            if (!isTaken(row)) {
+                rows.add(row);
+            }
+        }
+        return rows;
     }
 
     private CompletionStage<Done> stop() {

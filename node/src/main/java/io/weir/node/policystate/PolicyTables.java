@@ -38,6 +38,18 @@ public final class PolicyTables {
                             Rows.of(table, Rows.Op.PUT, List.of(row))))
                     .toList();
         }
-        return List.of(Command.of(Rows.add(table, rows, 0, MAX_COLUMNS)));
+        return List.of(
+                Command.of(Rows.add(table, isOfSums(table) ? ClusterSums.restored(rows) : rows, 0, MAX_COLUMNS)));
+    }
+
+    /** The rows of a page that belong in a backup. A reservation does not: only the node that holds it can give it back. */
+    public static List<Row> saved(String table, List<Row> rows) {
+        return isOfSums(table)
+                ? rows.stream().filter(row -> !ClusterSums.isTaken(row)).toList()
+                : rows;
+    }
+
+    private static boolean isOfSums(String table) {
+        return table.startsWith(SUMS.get(0));
     }
 }

@@ -6,7 +6,6 @@ import io.weir.node.browser.decide.CsrfRules;
 import io.weir.node.support.Failures;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ClientResponse;
-import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -45,7 +43,6 @@ final class PortalFilter implements Filter {
     /** A logo in SVG can have scripts, and be opened as a page. */
     private static final String DATA_POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox";
 
-    private static final ConsumerPlan VISITOR = new ConsumerPlan("(portal)", Set.of(), new byte[0]);
     private static final Problem NO_LOGIN =
             Refusal.forbidden("The portal requires a login, or a token with the claims iss and sub.").problem;
     private static final Problem FOREIGN = Problem.of(403, "cross-origin", "Cross-origin request rejected")
@@ -158,14 +155,6 @@ final class PortalFilter implements Filter {
         if (identity == null || login == null) {
             return exchange.deny(NO_LOGIN);
         }
-        // Otherwise usage would count these calls for a consumer with the name of the subject.
-        exchange.identify(new Identity(
-                VISITOR,
-                identity.method(),
-                identity.scopes(),
-                identity.claims(),
-                identity.requestLines(),
-                identity.lifetime()));
         // Browsers add cookies and passwords by themselves, but never a bearer token.
         boolean bearer = !identity.method().equals("oidc") && startsWith(head, AUTHORIZATION, "bearer ");
         if (!bearer && csrf.of(head, exchange.isSecure(), false) != CsrfRules.Verdict.FINE) {

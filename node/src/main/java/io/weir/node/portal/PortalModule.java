@@ -1,6 +1,5 @@
 package io.weir.node.portal;
 
-import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
@@ -17,12 +16,8 @@ import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.state.NodeServices;
 import io.weir.node.support.Metrics;
 import io.weir.policy.api.ConfigFiles;
-import io.weir.policy.api.ConsumerPlan;
-import io.weir.policy.api.Filter;
-import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
-import io.weir.protocol.http.Problem;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -46,7 +41,8 @@ public final class PortalModule implements NodeModule {
                         "a mapping such as { name: Acme, plans: [free] }",
                         PortalPolicy::read,
                         Rule.TARGET)
-                .checkRoutes(PortalModule::check));
+                .checkRoutes(PortalModule::check)
+                .usesNothing());
     }
 
     private static void check(PortalPolicy portal, PolicyKind.RouteCheck route) {
@@ -90,13 +86,8 @@ public final class PortalModule implements NodeModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        if (!gateway.configuration().plans().isEmpty()) {
-            filters.optional(
-                    Stage.AUTHORIZE,
-                    route -> isOpenToAll(gateway.policies(route.policies(), Policy.class))
-                            ? Optional.of(new NoCustomersFilter())
-                            : Optional.empty());
-        }
+
+        filters.perPolicy(Stage.REQUEST_ID, PortalPolicy.class, portal -> new VisitorFilter());
         filters.withRoute(Stage.TARGET, PortalPolicy.class, (portal, route) -> {
             GatewayConfig configuration = gateway.configuration();
             List<Policy> policies = gateway.policies(route.policies(), Policy.class);
@@ -158,30 +149,6 @@ public final class PortalModule implements NodeModule {
             }
         }
         return new ConfigChecker.Findings(mistakes, warnings);
-    }
-
-    /** Whether the route identifies consumers, and nothing decides which of them may use it. Those of plans have an access rule. */
-    private static boolean isOpenToAll(List<Policy> policies) {
-        return only(Policy.Authenticate.class, policies)
-                        .anyMatch(policy -> policy.consumerGroups().isEmpty())
-                && policies.stream()
-                        .noneMatch(policy -> policy instanceof Policy.Authorize || Policy.isImplied(policy.name()));
-    }
-
-    /** Anybody with a login can become a customer, so a customer's key must not open such routes. */
-    private record NoCustomersFilter() implements Filter {
-        private static final Problem FORBIDDEN =
-                Problem.of(403, "forbidden", "Access denied").withDetail("No plan opens this route.");
-
-        @Override
-        public Outcome onRequest(FilterContext exchange) {
-            ConsumerPlan consumer = exchange.consumer();
-            return consumer != null
-                            && consumer.name().startsWith(Consumer.SIGNED_UP_PREFIX)
-                            && consumer.groups().contains(Account.MARK)
-                    ? exchange.deny(FORBIDDEN)
-                    : Outcome.CONTINUE;
-        }
     }
 
     @Override

@@ -14,25 +14,28 @@ public final class ProtectionModule implements PolicyModule {
     public List<PolicyKind<?>> kinds() {
         return List.of(
                 PolicyKind.of(
-                        "https-redirect",
-                        HttpsPolicy.Redirect.class,
-                        "a mapping such as { port: 443 }, or {}",
-                        HttpsPolicyReader::redirect,
-                        Rule.GUARDS,
-                        Rule.ONCE_PER_ROUTE),
+                                "https-redirect",
+                                HttpsPolicy.Redirect.class,
+                                "a mapping such as { port: 443 }, or {}",
+                                HttpsPolicyReader::redirect,
+                                Rule.GUARDS,
+                                Rule.ONCE_PER_ROUTE)
+                        .usesNothing(),
                 PolicyKind.of(
-                        "hsts",
-                        HttpsPolicy.Hsts.class,
-                        "a mapping such as { max-age: 365d }",
-                        HttpsPolicyReader::hsts,
-                        Rule.ONCE_PER_ROUTE),
-                AddressPolicyReader.KIND,
+                                "hsts",
+                                HttpsPolicy.Hsts.class,
+                                "a mapping such as { max-age: 365d }",
+                                HttpsPolicyReader::hsts,
+                                Rule.ONCE_PER_ROUTE)
+                        .usesNothing(),
+                AddressPolicyReader.KIND.usesNothing(),
                 PolicyKind.of(
-                        "request-limits",
-                        RequestLimits.class,
-                        "a mapping such as { body: 1MiB }",
-                        RequestLimitsReader::read,
-                        Rule.GUARDS));
+                                "request-limits",
+                                RequestLimits.class,
+                                "a mapping such as { body: 1MiB }",
+                                RequestLimitsReader::read,
+                                Rule.GUARDS)
+                        .usesNothing());
     }
 
     @Override

@@ -1,20 +1,58 @@
 package io.weir.node.rewrite;
 
 import io.weir.config.model.AddHeadersPolicy;
+import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.Step;
+import io.weir.config.model.Template;
+import io.weir.config.model.Template.Variable;
+import io.weir.config.model.Use;
+import io.weir.config.model.Uses;
 import io.weir.config.parse.HeaderEditsReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.RewriteReader;
 import io.weir.node.state.CoreModule;
 import io.weir.policy.api.Stage;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** The policies that edit headers, paths and statuses. */
 public final class HeadersModule implements CoreModule {
     @Override
     public List<PolicyKind<?>> kinds() {
-        return List.of(HeaderEditsReader.KIND, RewriteReader.ADD_HEADERS, RewriteReader.REWRITE);
+        return List.of(
+                HeaderEditsReader.KIND.uses(
+                        (policy, uses) -> uses.at(Step.Fixed.FORWARD).writes(policy.request())),
+                RewriteReader.ADD_HEADERS.usesNothing(),
+                RewriteReader.REWRITE.uses(HeadersModule::declare));
+    }
+
+    private static void declare(RewritePolicy policy, Uses uses) {
+        RewritePolicy.RequestEdits request = policy.request();
+        uses.at(Step.Fixed.FORWARD).writes(request.secrets());
+        Uses own = uses.at(Stage.REWRITE);
+        own.writes(Use.Part.QUERY, written(request.query(), Variable.Kind.QUERY));
+        for (String name : written(request.headers(), Variable.Kind.REQUEST_HEADER)) {
+            Template value = request.headers().set().get(name);
+            if (value != null && value.variables().findAny().isEmpty()) {
+                own.writes(new FieldEdits(Map.of(name, ""), Map.of(), List.of()));
+            } else {
+                own.writes(Use.Part.HEADER, List.of(name));
+            }
+        }
+    }
+
+    /** Without those that it only derives from the client's value of the same name. */
+    private static List<String> written(RewritePolicy.TemplateEdits edits, Variable.Kind same) {
+        Stream<String> filled = Stream.concat(edits.set().entrySet().stream(), edits.add().entrySet().stream())
+                .filter(edit -> edit.getValue()
+                        .variables()
+                        .noneMatch(variable ->
+                                variable.kind() == same && variable.name().equalsIgnoreCase(edit.getKey())))
+                .map(Map.Entry::getKey);
+        return Stream.concat(edits.rename().values().stream(), filled).toList();
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Replaces the client's copies of the headers that ingress-nginx sets in each location of its template. */
 public final class NginxHeadersFilter implements Filter {
-    private static final HeaderName[] REMOVED = Stream.of(
+    static final HeaderName[] REMOVED = Stream.of(
                     "x-real-ip",
                     "x-scheme",
                     "x-forwarded-scheme",
@@ -33,6 +33,7 @@ public final class NginxHeadersFilter implements Filter {
                     "ssl-client-cert")
             .map(HeaderName::loose)
             .toArray(HeaderName[]::new);
+
     private static final HeaderName FORWARDED_FOR = HeaderName.of("x-forwarded-for");
     private static final HeaderName FORWARDED_PORT = HeaderName.of("x-forwarded-port");
     private static final byte[] HTTP = Octets.ascii("X-Scheme: http\r\nX-Forwarded-Scheme: http\r\n");
@@ -66,6 +67,7 @@ public final class NginxHeadersFilter implements Filter {
         for (HeaderName name : REMOVED) {
             request.removeClientHeader(name);
         }
+        request.reserveHeaders(REMOVED);
         // Both are present only if a trusted proxy has sent them.
         String chain = request.header(FORWARDED_FOR);
         if (request.header(FORWARDED_PORT) == null) {

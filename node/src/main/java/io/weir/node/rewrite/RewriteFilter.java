@@ -40,6 +40,7 @@ public final class RewriteFilter implements Filter {
     private final Optional<CompiledTemplate> path;
     private final boolean editsTarget;
     private final QueryEdits query;
+    private final Set<String> setParameters;
     private final CompiledEdits parameters;
     private final HeaderRewrites fields;
     private final ResponseRewrites responses;
@@ -53,6 +54,7 @@ public final class RewriteFilter implements Filter {
                 Set.copyOf(request.query().remove()),
                 request.query().rename(),
                 request.query().set().keySet());
+        setParameters = request.query().set().keySet();
         parameters = CompiledEdits.of(request.query(), name -> EncodingContext.QUERY);
         fields = new HeaderRewrites(request.headers());
         responses = new ResponseRewrites(policy.response());
@@ -113,6 +115,7 @@ public final class RewriteFilter implements Filter {
         }
         StringBuilder edited = query.edit(exchange.request().query());
         parameters.fill(exchange, (name, value) -> QueryEdits.append(edited, name, value));
+        exchange.request().reserveParameters(setParameters);
         exchange.request().setTarget(as, path(exchange), edited.toString());
     }
 
@@ -178,7 +181,7 @@ public final class RewriteFilter implements Filter {
             }
             gone.addAll(List.of(set));
             filled.fill(exchange, (name, value) -> append(lines, name, value));
-            return new Prepared(gone, lookalikes, lines.toString().getBytes(StandardCharsets.ISO_8859_1));
+            return new Prepared(gone, lookalikes, set, lines.toString().getBytes(StandardCharsets.ISO_8859_1));
         }
 
         private static void append(StringBuilder lines, String name, String value) {
@@ -186,8 +189,9 @@ public final class RewriteFilter implements Filter {
         }
 
         /** The resolved edits for one request. */
-        record Prepared(List<HeaderName> gone, List<HeaderName> lookalikes, byte[] lines) {
+        record Prepared(List<HeaderName> gone, List<HeaderName> lookalikes, HeaderName[] set, byte[] lines) {
             void apply(FilterContext exchange) {
+                exchange.request().reserveHeaders(set);
                 gone.forEach(exchange.request()::removeHeader);
                 lookalikes.forEach(exchange.request()::removeClientHeader);
                 if (lines.length > 0) {

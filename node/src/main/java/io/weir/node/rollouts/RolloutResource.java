@@ -2,6 +2,7 @@ package io.weir.node.rollouts;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.Rollout;
 import io.weir.config.parse.Units;
@@ -105,7 +106,8 @@ public final class RolloutResource implements AdminExtension {
 
     /** The upstream that the route has now. */
     private String from(Parts parts, String name, String to) {
-        List<Route> routes = model(parts).routes();
+        GatewayConfig document = model(parts);
+        List<Route> routes = document.routes();
         Route route = routes.stream()
                 .filter(one -> one.name().equals(name))
                 .findFirst()
@@ -115,6 +117,13 @@ public final class RolloutResource implements AdminExtension {
                 || route.files().isPresent()
                 || forward.targets().size() != 1) {
             throw cannotStart("The route " + name + " must forward to exactly one upstream.");
+        }
+        if (!new RouteDescription.Describer(document.policies())
+                .of(route)
+                .chosenUpstreams()
+                .isEmpty()) {
+            throw cannotStart("A policy of the route " + name
+                    + " chooses the upstream, so a change of `to` would move no request.");
         }
         String from = forward.targets().get(0).upstream();
         if (from.equals(to)) {

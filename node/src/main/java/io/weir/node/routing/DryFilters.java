@@ -1,17 +1,15 @@
 package io.weir.node.routing;
 
-import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Suggestion;
-import io.weir.config.parse.Units;
 import io.weir.node.auth.AuthenticateFilter;
 import io.weir.node.limits.LimitQuery;
-import io.weir.node.limits.RateLimitFilter;
 import io.weir.node.sessions.StickyFilter;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.DryRun;
 import io.weir.node.state.Snapshot;
-import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.admin.ExplainReport.Step;
@@ -21,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the filters of one request without their effects, and notes what each policy does. Confined to the request's loop. */
@@ -33,7 +30,7 @@ public final class DryFilters {
     private final List<Entry> entries = new ArrayList<>();
     private int reached;
 
-    private static final class Entry {
+    private final class Entry implements DryRun {
         final Optional<Policy> policy;
         String note = "";
 
@@ -42,6 +39,21 @@ public final class DryFilters {
 
         Entry(Optional<Policy> policy) {
             this.policy = policy;
+        }
+
+        @Override
+        public boolean isReplay() {
+            return limits.isEmpty();
+        }
+
+        @Override
+        public void note(String words) {
+            note = words;
+        }
+
+        @Override
+        public void show(LimitView view) {
+            limit = view;
         }
     }
 
@@ -75,6 +87,8 @@ public final class DryFilters {
     }
 
     private Filter.Outcome run(Filter filter, Entry entry, FilterContext exchange) {
+        CoreContext.of(exchange).attach(entry);
+        limits.ifPresent(CoreContext.of(exchange)::attach);
         if (filter instanceof AuthenticateFilter authenticate && !consumer.isEmpty()) {
             entry.note = "assumed to be " + consumer + (limits.isPresent() ? unlessConfigured() : "")
                     + (inspector.consumers.hasOnlyInvalidKeys(consumer)
@@ -82,14 +96,10 @@ public final class DryFilters {
                             : "");
             return authenticate.assume(exchange, inspector.consumers.assumed(consumer));
         }
-        if (filter instanceof RateLimitFilter limit) {
-            return limit(limit, entry, exchange);
-        }
+
         boolean stateful = filter instanceof StickyFilter
                 || entry.policy.filter(policy -> kind(policy).equals("cache")).isPresent();
-        return stateful && limits.isEmpty()
-                ? Filter.Outcome.CONTINUE
-                : filter.explain(exchange, note -> entry.note = note);
+        return stateful && limits.isEmpty() ? Filter.Outcome.CONTINUE : filter.explain(exchange, entry::note);
     }
 
     /** Tokens can name any consumer, so this is no error. */
@@ -99,66 +109,6 @@ public final class DryFilters {
         return inspector.consumers.find(consumer) != null
                 ? ""
                 : ", but no such consumer is configured" + Suggestion.didYouMean(consumer, names);
-    }
-
-    private Filter.Outcome limit(RateLimitFilter filter, Entry entry, FilterContext exchange) {
-        if (!filter.appliesTo(exchange)) {
-            entry.note = "does not count this request";
-            return Filter.Outcome.CONTINUE;
-        }
-        Policy.RateLimit written = (Policy.RateLimit) entry.policy.orElseThrow();
-        ConsumerPlan caller = exchange.consumer();
-        Policy.RateLimit policy = caller == null ? written : written.forPlan(caller.plan());
-        if (policy.allowance().isUnlimited()) {
-            entry.note = "unlimited";
-            return Filter.Outcome.CONTINUE;
-        }
-        entry.note = terms(policy);
-        if (limits.isEmpty()) {
-            return Filter.Outcome.CONTINUE;
-        }
-        limits.get()
-                .limit(policy, filter.key(exchange), "")
-                .whenCompleteAsync(
-                        (view, failure) -> exchange.resume(
-                                view == null ? Filter.Outcome.CONTINUE : decide(policy, view, entry, exchange)),
-                        exchange.loop());
-        return Filter.Outcome.WAIT;
-    }
-
-    private static Filter.Outcome decide(Policy.RateLimit policy, LimitView view, Entry entry, FilterContext exchange) {
-        entry.limit = view;
-        long tokens = view.owner().isEmpty() ? Long.MAX_VALUE : (long) view.tokens() + view.leased();
-        long quota = view.quota() == null
-                ? Long.MAX_VALUE
-                : view.quota().requests() - view.quota().used();
-        long left = Math.min(tokens, quota);
-        if (left == Long.MAX_VALUE) {
-            entry.note += "; its owner did not reply";
-        } else if (Math.max(tokens, quota) == Long.MAX_VALUE) {
-            entry.note += "; " + Math.max(0, left) + " left";
-        } else {
-            entry.note += "; " + Math.max(0, tokens) + " left of the burst, " + Math.max(0, quota) + " of the quota";
-        }
-        int cost = policy.cost().tokens();
-        return left >= cost || policy.shadow()
-                ? Filter.Outcome.CONTINUE
-                : exchange.deny(tokens < cost ? RateLimitFilter.LIMITED : RateLimitFilter.EXCEEDED);
-    }
-
-    private static String terms(Policy.RateLimit policy) {
-        List<String> terms = new ArrayList<>();
-        if (policy.allowance().hasRate()) {
-            terms.add(Units.rate(policy.ratePerSecond()) + ", burst " + policy.burst());
-        }
-        policy.allowance()
-                .quota()
-                .ifPresent(quota -> terms.add(quota.requests() + " per " + EnumNames.of(quota.per())));
-        if (policy.cost().tokens() != 1) {
-            terms.add("cost " + policy.cost().tokens());
-        }
-        terms.add("by " + policy.keys().stream().map(Object::toString).collect(Collectors.joining(" and ")));
-        return String.join(", ", terms) + (policy.shadow() ? " (shadow)" : "");
     }
 
     private static String kind(Policy policy) {
@@ -173,7 +123,9 @@ public final class DryFilters {
             String outcome = i + 1 < reached ? "passed" : i + 1 == reached ? "responded" : "not-reached";
             String name = entry.policy.map(Policy::name).orElse("(built in)");
             boolean shown = entry.policy.isPresent() || !entry.note.isEmpty() || i + 1 == reached;
-            if (shown && (i < reached || !steps.containsKey(name))) {
+            // A policy can have several filters.
+            boolean replaces = i + 1 == reached || i < reached && !entry.note.isEmpty();
+            if (shown && (replaces || !steps.containsKey(name))) {
                 steps.put(
                         name,
                         new Step(

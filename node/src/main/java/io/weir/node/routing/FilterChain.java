@@ -7,6 +7,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
 import io.weir.node.auth.AuthFilters;
 import io.weir.node.auth.AuthenticationState;
@@ -141,11 +142,15 @@ final class FilterChain implements CoreModule.CoreGateway {
     }
 
     /** In the order of {@link Stage}. */
-    Filter[] filters(List<String> names, String route, List<String> hosts, UpstreamPlan[] targets, RouteRules rules) {
-        return filters(new RouteFilters(this, names, route, hosts, targets, rules, Optional.empty(), List.of()));
-    }
-
-    Filter[] filters(RouteFilters route) {
+    Filter[] filters(RouteDescription described, UpstreamPlan[] targets, Optional<AdaptedVersion> adapted) {
+        RouteFilters route = new RouteFilters(
+                this,
+                described,
+                described.policyNames(),
+                described.backendPolicies().stream().map(Policy::name).toList(),
+                targets,
+                RouteRules.of(described),
+                adapted);
         return chains.computeIfAbsent(factories.filters(route), same -> same.toArray(Filter[]::new));
     }
 

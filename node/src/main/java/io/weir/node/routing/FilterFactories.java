@@ -87,8 +87,10 @@ final class FilterFactories implements CoreModule.CoreFilters {
                     policies.sort(order);
                     for (P policy : policies) {
                         Filter filter = factory.apply(policy, route);
-                        owners.put(filter, policy);
-                        filters.add(filter);
+                        if (!filter.equals(CoreModule.NO_FILTER)) {
+                            owners.put(filter, policy);
+                            filters.add(filter);
+                        }
                     }
                 });
     }

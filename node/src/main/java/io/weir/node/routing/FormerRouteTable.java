@@ -55,7 +55,7 @@ public final class FormerRouteTable implements FormerRoutes {
         for (Api api : document.apis()) {
             api.versions()
                     .forEach(version -> all.putIfAbsent(
-                            RouteCompiler.match(api, RouteCompiler.pathPattern(api, version)),
+                            api.matchOf(version),
                             new Former(api.name() + "/" + version.name(), api.name(), revision, nowMillis)));
         }
         return all;

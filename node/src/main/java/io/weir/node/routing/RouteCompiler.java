@@ -10,6 +10,8 @@ import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
+import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Upstream;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.auth.AuthenticationState;
@@ -39,8 +41,8 @@ import io.weir.node.versions.VersionNameFilter;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
 import io.weir.policy.api.RouteMatch;
-import io.weir.policy.api.RouteRules;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -76,6 +78,7 @@ final class RouteCompiler {
     private final ConfigFiles files;
     private final SecretHeaderReader secrets;
     private final HeapGuard guard = HeapGuard.start();
+    private final RouteDescription.Describer describer;
     private final List<RoutePlan> plans = new ArrayList<>();
     private final List<RouteSpec> specs = new ArrayList<>();
     /** Indexed like {@link #plans}. */
@@ -95,7 +98,7 @@ final class RouteCompiler {
     private final Map<Match, SideRoute> sideRoutes = new LinkedHashMap<>();
 
     /** A cache key: most routes share one of a few combinations. */
-    private record Guarding(List<String> policies, Action action) {}
+    private record Guarding(List<String> policies, Action action, List<String> chosen) {}
 
     RouteCompiler(
             GatewayConfig document,
@@ -106,6 +109,7 @@ final class RouteCompiler {
 
         this.upstreams = upstreams;
         this.files = ports.files();
+        this.describer = new RouteDescription.Describer(document.policies());
         this.secrets = new SecretHeaderReader(ports.secrets());
         this.chain = new FilterChain(document, ports, authentication);
     }
@@ -164,21 +168,28 @@ final class RouteCompiler {
     }
 
     /** Records the access restrictions of the next route. */
-    private void guard(List<String> policies, Action action) {
-        guarded.add(guardings.computeIfAbsent(new Guarding(policies, action), first -> {
-            GuardedRoute route = guarded(chain.guards(policies), chain.opens(policies), action);
-            return guardedAlike.computeIfAbsent(route, same -> same);
+    private void guard(RouteDescription route, Action action) {
+        List<String> policies = route.policyNames();
+        guarded.add(guardings.computeIfAbsent(new Guarding(policies, action, route.chosenUpstreams()), first -> {
+            GuardedRoute made = guarded(chain.guards(policies), chain.opens(policies), route, action);
+            return guardedAlike.computeIfAbsent(made, same -> same);
         }));
     }
 
+    /** The upstreams whose responses clients can get. */
+    private Stream<Upstream> backends(RouteDescription route, Action.Forward forward) {
+        return Stream.concat(forward.targets().stream().map(Action.Target::upstream), route.chosenUpstreams().stream())
+                .map(name -> upstream(name).model());
+    }
+
     /** Records whether the next route forwards paths as sent. A policy that builds a new path takes precedence. */
-    private void noteAsSent(List<String> names, Action action) {
+    private void noteAsSent(RouteDescription route, Action action) {
         if (!(action instanceof Action.Forward forward)
-                || !forward.targets().stream()
-                        .allMatch(target -> upstream(target).model().paths().asSent())) {
+                || !backends(route, forward)
+                        .allMatch(upstream -> upstream.paths().asSent())) {
             return;
         }
-        List<Policy> policies = chain.policies(names);
+        List<Policy> policies = route.policies();
         if (policies.stream()
                 .noneMatch(policy -> policy instanceof RewritePolicy rewrite
                         && rewrite.request().path().isPresent())) {
@@ -186,9 +197,9 @@ final class RouteCompiler {
         }
     }
 
-    private GuardedRoute guarded(Set<String> guards, Set<String> opens, Action action) {
+    private GuardedRoute guarded(Set<String> guards, Set<String> opens, RouteDescription route, Action action) {
         if (action instanceof Action.Forward forward) {
-            return GuardedRoute.forwarding(guards, opens, ignored(forward));
+            return GuardedRoute.forwarding(guards, opens, ignored(route, forward));
         }
         if (action instanceof Action.Respond fixed && fixed.status() >= 400) {
             Set<String> more = new HashSet<>(guards);
@@ -201,10 +212,11 @@ final class RouteCompiler {
 
     private void add(Route route) {
         guard.check();
-        noteSideRoutes(route.name(), route.match(), route.policies());
+        RouteDescription described = describer.of(route);
+        noteSideRoutes(described);
         specs.add(RouteSpec.of(route.match(), plans.size()));
         if (route.action() instanceof Action.Split split) {
-            add(route, split);
+            add(route, described, split);
         } else if (route.files().isPresent()) {
             // Some file systems ignore case, unless the defaults say otherwise.
             guarded.add(GuardedRoute.forwarding(
@@ -216,15 +228,16 @@ final class RouteCompiler {
                             .collect(Collectors.toSet())));
             addPlan(route);
         } else {
-            guard(route.policies(), route.action());
-            noteAsSent(route.policies(), route.action());
+            guard(described, route.action());
+            noteAsSent(described, route.action());
             addPlan(route);
         }
     }
 
-    private void noteSideRoutes(String owner, Match match, List<String> policies) {
-        for (SideRoute side : chain.sideRoutes(match, policies)) {
-            sideRoutes.putIfAbsent(side.match(), new SideRoute(owner + "/" + side.name(), side.match(), side.filter()));
+    private void noteSideRoutes(RouteDescription owner) {
+        for (SideRoute side : chain.sideRoutes(owner.match(), owner.policyNames())) {
+            sideRoutes.putIfAbsent(
+                    side.match(), new SideRoute(owner.name() + "/" + side.name(), side.match(), side.filter()));
         }
     }
 
@@ -250,13 +263,13 @@ final class RouteCompiler {
     }
 
     /** Each branch gets a plan. The table finds the first, so that one has the path rules of all upstreams. */
-    private void add(Route route, Action.Split split) {
+    private void add(Route route, RouteDescription described, Action.Split split) {
         List<Action.Branch> branches = SplitPlan.drawn(route, split);
         Action combined = SplitPlan.combined(branches);
         splits.put(plans.size(), new SplitPlan(plans.size(), branches, split));
-        noteAsSent(route.policies(), combined);
+        noteAsSent(described, combined);
         for (Action.Branch branch : branches) {
-            guard(route.policies(), combined);
+            guard(described, combined);
             addPlan(
                     branch.route().action() instanceof Action.Forward
                             ? branch.route()
@@ -283,9 +296,7 @@ final class RouteCompiler {
         WeightedTargets targets = targets(route.action());
         FieldEdits response = chain.response(route.policies(), route.response());
         Action action = typed(route.action(), response);
-        RouteRules rules = RouteRules.of(route, chain.policies(route.policies()));
-        Filter[] filters = chain.filters(
-                route.policies(), route.name(), route.match().possibleHosts(), targets.upstreams(), rules);
+        Filter[] filters = chain.filters(describer.of(route), targets.upstreams(), Optional.empty());
         if (route.files().isPresent()) {
             filters = chain.withFiles(filters, route.policies(), route.files().get(), action);
         }
@@ -330,19 +341,18 @@ final class RouteCompiler {
             if (version.isDefault()) {
                 byDefault = plans.size();
             }
+            RouteDescription described = describer.of(api, version);
             if (api.versioning().by() == Api.By.PATH) {
-                specs.add(RouteSpec.of(match(api, pathPattern(api, version)), plans.size()));
+                specs.add(RouteSpec.of(described.match(), plans.size()));
             }
-            List<String> policies = Stream.concat(api.policies().stream(), version.policies().stream())
-                    .toList();
-            noteSideRoutes(api.name() + "/" + version.name(), match(api, pathPattern(api, version)), policies);
-            guard(policies, version.to());
+            noteSideRoutes(described);
+            guard(described, version.to());
             if (version.adapt().isEmpty()) {
-                noteAsSent(policies, version.to());
+                noteAsSent(described, version.to());
             }
-            plans.add(plan(api, version));
+            plans.add(plan(described, described.version().orElseThrow()));
         }
-        Match everything = match(api, DeprecationHeaders.basePath(api) + "/**");
+        Match everything = api.match(api.basePath());
         if (api.versioning().by() == Api.By.PATH) {
             if (byDefault != RouteTable.NONE) {
                 specs.add(RouteSpec.of(everything, byDefault));
@@ -357,42 +367,26 @@ final class RouteCompiler {
         specs.add(new RouteSpec(everything, unknown, choice));
     }
 
-    static String pathPattern(Api api, Api.Version version) {
-        return (api.versioning().by() == Api.By.PATH
-                        ? DeprecationHeaders.versionPath(api, version)
-                        : DeprecationHeaders.basePath(api))
-                + "/**";
-    }
-
-    static Match match(Api api, String path) {
-        return new Match(api.hosts(), path, List.of(), List.of(), List.of(), List.of());
-    }
-
-    private RoutePlan plan(Api api, Api.Version version) {
-        List<String> policies = new ArrayList<>(api.policies());
-        policies.addAll(version.policies());
-        String name = api.name() + "/" + version.name();
+    private RoutePlan plan(RouteDescription described, RouteDescription.Version versions) {
+        Api api = versions.api();
+        Api.Version version = versions.own();
+        List<String> policies = described.policyNames();
         WeightedTargets targets = targets(version.to());
         FieldEdits request = chain.request(policies, version.request());
         FieldEdits response = chain.response(policies, version.response());
         Optional<AdaptedVersion> adapted = Optional.empty();
-        List<String> behind = List.of();
-        if (!version.adapt().isEmpty()) {
+        if (versions.isAdapted()) {
             // Backends see the last version of the chain, so its edits apply too.
-            List<Api.Version> versions = api.chain(version);
-            Api.Version end = versions.get(versions.size() - 1);
-            behind = end.policies();
+            Api.Version end = versions.backend();
             adapted = Optional.of(AdaptedVersion.of(api, version, files));
-            request = HeaderEditMerger.merge(List.of(request, chain.request(behind, end.request())));
-            response = HeaderEditMerger.merge(List.of(chain.responseOfOther(behind, end.response()), response));
+            request = HeaderEditMerger.merge(List.of(request, chain.request(end.policies(), end.request())));
+            response = HeaderEditMerger.merge(List.of(chain.responseOfOther(end.policies(), end.response()), response));
         }
-        RouteRules rules = rules(api, version, policies, behind);
-        Filter[] filters = chain.filters(
-                new RouteFilters(chain, policies, name, api.hosts(), targets.upstreams(), rules, adapted, behind));
+        Filter[] filters = chain.filters(described, targets.upstreams(), adapted);
         return new RoutePlan(
                 plans.size(),
-                name,
-                pathPattern(api, version),
+                described.name(),
+                described.match().path(),
                 named(api, version, filters),
                 version.to(),
                 targets,
@@ -415,12 +409,6 @@ final class RouteCompiler {
         List<Filter> all = new ArrayList<>(List.of(filters));
         all.add(0, new VersionNameFilter(api, version));
         return all.toArray(Filter[]::new);
-    }
-
-    private RouteRules rules(Api api, Api.Version version, List<String> policies, List<String> behind) {
-        List<Policy> all = new ArrayList<>(chain.policies(policies));
-        all.addAll(chain.policies(behind));
-        return RouteRules.of(api, version, all);
     }
 
     private RoutePlan unknownVersion(Api api, List<String> names) {
@@ -454,23 +442,22 @@ final class RouteCompiler {
     }
 
     /** The path differences that the backends may ignore. */
-    private Set<PathHandling.Aspect> ignored(Action.Forward forward) {
+    private Set<PathHandling.Aspect> ignored(RouteDescription route, Action.Forward forward) {
         Set<PathHandling.Aspect> ignored = EnumSet.noneOf(PathHandling.Aspect.class);
-        for (Action.Target target : forward.targets()) {
-            PathHandling paths = upstream(target).model().paths();
+        backends(route, forward).forEach(upstream -> {
             for (PathHandling.Aspect aspect : PathHandling.Aspect.values()) {
-                if (paths.mayIgnore(aspect, document.defaults().paths())) {
+                if (upstream.paths().mayIgnore(aspect, document.defaults().paths())) {
                     ignored.add(aspect);
                 }
             }
-        }
+        });
         return ignored;
     }
 
-    private UpstreamPlan upstream(Action.Target target) {
-        UpstreamPlan upstream = upstreams.get(target.upstream());
+    private UpstreamPlan upstream(String name) {
+        UpstreamPlan upstream = upstreams.get(name);
         if (upstream == null) {
-            throw new IllegalArgumentException("there is no upstream \"" + target.upstream() + "\"");
+            throw new IllegalArgumentException("there is no upstream \"" + name + "\"");
         }
         return upstream;
     }
@@ -553,6 +540,11 @@ final class RouteCompiler {
         public @Nullable RoutePlan match(RequestHead head, RouteMatch match) {
             RoutePlan announced = head.method() == Method.OPTIONS ? announced(head, match) : null;
             return announced == null ? find(head, match) : announced;
+        }
+
+        @Override
+        public boolean isRevoked(Identity.CredentialLifetime credential) {
+            return credential.isRevoked(inspector.consumers::findConfigured);
         }
 
         @Override

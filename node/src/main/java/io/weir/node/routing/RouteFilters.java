@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.RouteDescription;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.versions.AdaptedVersion;
@@ -13,20 +14,18 @@ import java.util.stream.Stream;
 /**
  * The inputs for building the filters of a route or API version.
  *
- * @param policies names, in any order
- * @param hosts empty for any
+ * @param policies the names of its own
+ * @param behind the names of those of the backend's version
  * @param adapted present if the version is adapted from another
- * @param behind that other version's policies; only those that transform messages apply
  */
 record RouteFilters(
         FilterChain chain,
+        RouteDescription description,
         List<String> policies,
-        String name,
-        List<String> hosts,
+        List<String> behind,
         UpstreamPlan[] targets,
         RouteRules rules,
-        Optional<AdaptedVersion> adapted,
-        List<String> behind)
+        Optional<AdaptedVersion> adapted)
         implements CoreModule.CoreRoute {
 
     @Override
@@ -34,13 +33,18 @@ record RouteFilters(
         if (stage == Stage.BACKEND_TRANSFORM) {
             return behind;
         }
-        return behind.isEmpty() || stage.compareTo(Stage.REWRITE) < 0
+        return behind.isEmpty() || !stage.followsAdaptation()
                 ? policies
                 : Stream.concat(policies.stream(), behind.stream()).toList();
     }
 
     @Override
     public byte[] key() {
-        return name.getBytes(StandardCharsets.UTF_8);
+        return description.name().getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public List<String> hosts() {
+        return description.match().possibleHosts();
     }
 }

@@ -4,6 +4,7 @@ import io.weir.config.model.Importance;
 import io.weir.config.model.Policy;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.state.decide.Slot;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestBody;
@@ -33,6 +34,9 @@ public interface CoreContext extends FilterContext {
     /** The endpoint that the balancer would pick now; null if none is available. */
     @Nullable
     EndpointPlan propose(UpstreamPlan upstream);
+
+    /** Call before a credential is checked, with the version of the revocations. While that stays, it need not be checked again. */
+    default void beginCredentialCheck(long version) {}
 
     /** The endpoint of the current attempt; null before the first. */
     @Nullable
@@ -113,6 +117,14 @@ public interface CoreContext extends FilterContext {
     default Map<String, String> headers() {
         return Map.of();
     }
+
+    /** The client's query without the parameters that filters have removed, such as an API key. Allocates. */
+    default String clientQuery() {
+        return head().text(head().queryStart(), head().queryEnd());
+    }
+
+    /** Logs and counts the request for this consumer, whoever the caller is. */
+    default void countAs(ConsumerPlan consumer) {}
 
     /** As in the access log, such as {@code h2}. */
     default String protocol() {

@@ -3,6 +3,7 @@ package io.weir.node.state;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.Stage;
@@ -15,6 +16,9 @@ import java.util.function.Function;
 
 /** A policy module that needs more of the node than plugins get. */
 public interface CoreModule extends PolicyModule {
+    /** What a factory returns if this route needs no filter from it. */
+    Filter NO_FILTER = exchange -> Filter.Outcome.CONTINUE;
+
     void addCoreFilters(CoreFilters filters, CoreGateway gateway);
 
     @Override
@@ -59,6 +63,8 @@ public interface CoreModule extends PolicyModule {
 
     /** A route, or a version of an API. */
     interface CoreRoute {
+        RouteDescription description();
+
         List<String> policies();
 
         /** With those of the backend's version, from the stage on at which they apply too. */

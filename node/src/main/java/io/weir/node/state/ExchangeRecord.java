@@ -42,6 +42,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Stands for the consumer if the key was rejected. */
     public @Nullable ConsumerPlan keyOwner;
 
+    /** Takes the place of the caller in logs and usage. */
+    public @Nullable ConsumerPlan countedAs;
+
     /** The highest cost that a limit has counted; 0 if none has one. */
     public long cost;
 
@@ -180,6 +183,7 @@ public class ExchangeRecord implements FilterContext.Log {
         formerRoute = null;
         apiKey = null;
         keyOwner = null;
+        countedAs = null;
         cost = 0;
         upstream = null;
         endpoint = null;

@@ -15,12 +15,14 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates a request's key without copying: it is at {@link #range} in {@link #array}. Query parameters are not decoded.
+ * Locates a key in the request as earlier filters have left it, without copying: it is at {@link #range} in {@link #array}. Query parameters are not decoded.
  * Immutable.
  */
 public final class KeyReader {
     /** The request has no such key. */
     public static final long NONE = -1;
+
+    private static final byte[] EVERYTHING = RequestKey.EVERYTHING.getBytes(StandardCharsets.US_ASCII);
 
     private final RequestKey key;
     private final HeaderName field;
@@ -75,7 +77,9 @@ public final class KeyReader {
                 yield consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
             }
             case ADDRESS -> exchange.head().clientAddress();
-            case HEADER, COOKIE, QUERY, PATH -> exchange.head().buffer();
+            case HEADER, COOKIE, QUERY -> exchange.current().buffer();
+            case PATH -> exchange.head().buffer();
+            case ALL -> EVERYTHING;
             case CLAIM -> claim(exchange);
             case ROUTE -> routeKey;
             case MCP_METHOD, MCP_TOOL -> mcpName(exchange).getBytes(StandardCharsets.UTF_8);
@@ -89,12 +93,12 @@ public final class KeyReader {
      */
     public long range(FilterContext exchange, byte[] array) {
         return switch (key.kind()) {
-            case CONSUMER, ADDRESS, ROUTE -> array.length;
+            case CONSUMER, ADDRESS, ROUTE, ALL -> array.length;
             case CLAIM, MCP_METHOD, MCP_TOOL -> array.length == 0 ? NONE : array.length;
-            case HEADER -> headerRange(exchange.head());
-            case COOKIE -> cookieRange(exchange.head());
+            case HEADER -> headerRange(exchange.current());
+            case COOKIE -> cookieRange(exchange.current());
             case QUERY -> {
-                RequestHead head = exchange.head();
+                RequestHead head = exchange.current();
                 yield QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), name);
             }
             case PATH -> pathRange(exchange);

@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
@@ -30,6 +31,11 @@ public interface Routing {
     default @Nullable ErrorPage errorPage(
             FilterContext exchange, @Nullable RoutePlan route, boolean parsed, Problem problem) {
         return null;
+    }
+
+    /** Whether a credential is revoked, or is no longer one of its consumer in this revision. */
+    default boolean isRevoked(Identity.CredentialLifetime credential) {
+        return credential.isRevoked();
     }
 
     /** The headers that select routes and hold no credentials. They are kept with the recent requests. */

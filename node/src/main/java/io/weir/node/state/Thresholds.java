@@ -6,6 +6,7 @@ import io.weir.policy.api.FilterContext;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Learns that quotas and budgets are nearly or fully used. Any thread; never blocks. */
@@ -26,7 +27,9 @@ public interface Thresholds {
     /** Empty if no events are wanted for such a policy. Other keys than these are not known by name, and may be secret. */
     static Optional<Thresholds> of(CoreModule.CoreGateway gateway, String kind, List<RequestKey> keys) {
         boolean wanted = keys.stream()
-                        .allMatch(key -> key.kind() == RequestKey.Kind.CONSUMER || key.kind() == RequestKey.Kind.ROUTE)
+                        .map(RequestKey::kind)
+                        .allMatch(
+                                Set.of(RequestKey.Kind.CONSUMER, RequestKey.Kind.ROUTE, RequestKey.Kind.ALL)::contains)
                 && gateway.configuration().webhooks().stream()
                         .anyMatch(receiver -> receiver.takes(kind + ".warning") || receiver.takes(kind + ".exhausted"));
         return wanted ? Optional.of(gateway.service(Thresholds.class)) : Optional.empty();
@@ -36,14 +39,13 @@ public interface Thresholds {
     record Subject(@Nullable ConsumerPlan consumer, String route) {
         /** Null for an anonymous client of a policy that counts by consumer. */
         public static @Nullable Subject of(FilterContext exchange, List<RequestKey> keys) {
-            if (keys.size() == 1 && keys.get(0).kind() == RequestKey.Kind.ROUTE) {
-                return new Subject(null, exchange.route().name());
+            List<RequestKey.Kind> kinds = keys.stream().map(RequestKey::kind).toList();
+            String route =
+                    kinds.contains(RequestKey.Kind.ROUTE) ? exchange.route().name() : "";
+            if (!kinds.contains(RequestKey.Kind.CONSUMER)) {
+                return new Subject(null, route);
             }
-            return exchange.consumer() == null
-                    ? null
-                    : new Subject(
-                            exchange.consumer(),
-                            keys.size() == 1 ? "" : exchange.route().name());
+            return exchange.consumer() == null ? null : new Subject(exchange.consumer(), route);
         }
     }
 }

@@ -62,20 +62,9 @@ public final class DeprecationHeaders {
     private static String versionUrl(Api api, Api.Version version) {
         String path = api.path();
         return switch (api.versioning().by()) {
-            case PATH -> versionPath(api, version);
+            case PATH -> api.pathOf(version);
             case QUERY -> path + "?" + api.versioning().name() + "=" + version.name();
             case HEADER, MEDIA_TYPE -> path;
         };
-    }
-
-    /** {@code /orders/v1} */
-    public static String versionPath(Api api, Api.Version version) {
-        return basePath(api) + "/" + version.name();
-    }
-
-    /** The API's path without a trailing slash. */
-    public static String basePath(Api api) {
-        String path = api.path();
-        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 }

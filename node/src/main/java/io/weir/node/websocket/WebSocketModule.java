@@ -12,12 +12,13 @@ public final class WebSocketModule implements PolicyModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(new PolicyKind<>(
-                "websocket",
-                WebSocketPolicy.class,
-                WebSocketPolicyReader::read,
-                policy -> false,
-                (policy, route) -> {},
-                Set.of(Rule.GUARDS, Rule.ONCE_PER_ROUTE)));
+                        "websocket",
+                        WebSocketPolicy.class,
+                        WebSocketPolicyReader::read,
+                        policy -> false,
+                        (policy, route) -> {},
+                        Set.of(Rule.GUARDS, Rule.ONCE_PER_ROUTE))
+                .usesNothing());
     }
 
     @Override

@@ -53,7 +53,9 @@ class PolicyBackupTest {
             }
             result(state.put("saved", "old", end));
             result(state.put("changed", "old", end));
-            result(state.reserve("sum", 7, 10, end));
+            result(result(state.reserve("sum", 9, 10, end)).orElseThrow().settle(7));
+            // Its node may give it back after the backup.
+            result(state.reserve("sum", 2, 10, end));
             result(log.writeRows(put(spend, Row.counts(5, 1, 0, 0, 0, 0, 0, 9)), ClusterLog.TIMEOUT));
 
             List<TablePage> pages = new ArrayList<>();

@@ -375,7 +375,7 @@ class McpTest {
             rate-limit: { key: [address, mcp-tool], rate: 1/s }                | p      | an mcp policy as well
             concurrency: { key: "mcp-method:ping", max: 1 }                    | p      | an mcp policy as well
             authorize: { cel: "mcp.arguments.a == 1" }                         | p, mcp | undeclared reference
-            cache: {}                                                          | p, mcp | cannot be combined with cache
+            cache: {}                                                          | p, mcp | has made for one caller
             authenticate: { any-of: [{ jwt: { issuer: "https://a.example" } }] } | p, mcp | an audience
             mcp: { scopes: [a] }                                               | p      | no authorization server is known
             mcp: { resource: "https://a.example/a?b" }                         | p      | without user, fragment or query

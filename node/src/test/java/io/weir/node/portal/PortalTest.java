@@ -432,7 +432,9 @@ class PortalTest {
         String key = "X-Key: " + call("lee", "POST keys", "", 201).path("key").asText() + "\r\n";
         try (WireClient client = gateways.get(1).client()) {
             assertThat(client.get("/internal", key).body()).contains("No plan opens this route");
-            assertThat(client.get("/members", key).status()).isEqualTo(200);
+            assertThat(client.get("/members", key).status())
+                    .as("a rule that names nobody")
+                    .isEqualTo(403);
         }
     }
 

@@ -120,8 +120,8 @@ class FilterOrderTest {
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
-                                + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter McpFilter AuthorizeFilter ExtAuthzFilter"
-                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
+                                + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter DecompressFilter McpFilter AuthorizeFilter ExtAuthzFilter GrantFilter"
+                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
                                 + " FaultFilter IdempotencyFilter ModelsFilter BudgetFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))

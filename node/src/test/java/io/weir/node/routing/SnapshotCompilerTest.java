@@ -63,8 +63,8 @@ final class SnapshotCompilerTest {
         "GET,  /learned/x,       learned,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter",
         "POST, /limited/x,       limited,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RateLimitFilter",
         "GET,  /private/x,       private,   CorsFilter StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RequestLimitsFilter"
-                + " AuthenticateFilter AuthorizeFilter RateLimitFilter",
-        "GET,  /portal/,         portal,    StripIdentityHeadersFilter AuthenticateFilter PortalFilter",
+                + " AuthenticateFilter AuthorizeFilter GrantFilter RateLimitFilter",
+        "GET,  /portal/,         portal,    VisitorFilter StripIdentityHeadersFilter AuthenticateFilter PortalFilter",
         "GET,  /canary/x,        canary,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
         "POST, /canary/x,        none,      ''",
         "GET,  /shop/x,          shop,      StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
@@ -208,7 +208,7 @@ final class SnapshotCompilerTest {
                 """));
         assertThat(filters(Objects.requireNonNull(find(snapshot, "GET /"))))
                 .isEqualTo(
-                        "StripIdentityHeadersFilter AuthenticateFilter AuthorizeFilter RateLimitFilter StickyFilter");
+                        "StripIdentityHeadersFilter AuthenticateFilter AuthorizeFilter GrantFilter RateLimitFilter StickyFilter");
     }
 
     private Snapshot example() throws IOException {

@@ -14,8 +14,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A request and its response, as a filter sees them. Only to be used on the event loop of the request. */
 public interface FilterContext {
-    /** Method, target and headers as the client sent them. */
+    /** Method, target and headers as the client sent them. To key, limit or judge a request, use {@link #current}. */
     RequestHead head();
+
+    /**
+     * The request as the filters so far have left it. A header or parameter that they have set, and the {@code X-Forwarded-} headers of
+     * the gateway, take the place of the client's. One that was only removed, such as an API key, is still there. Method and path are
+     * the client's. Later changes do not show in the result; call it again to see them.
+     */
+    default RequestHead current() {
+        return head();
+    }
 
     RouteInfo route();
 

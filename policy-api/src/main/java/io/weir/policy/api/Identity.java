@@ -1,8 +1,12 @@
 package io.weir.policy.api;
 
+import io.weir.config.model.Consumer;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An authenticated caller. Immutable; authenticators reuse one per consumer or token.
@@ -25,6 +29,19 @@ public record Identity(
     public Identity(
             ConsumerPlan consumer, String method, Set<String> scopes, Map<String, Object> claims, byte[] requestLines) {
         this(consumer, method, scopes, claims, requestLines, CredentialLifetime.ENDLESS);
+    }
+
+    /**
+     * What the responses that were made for this caller are stored under; null if it is anonymous. That is the key of its consumer. A
+     * caller that is no consumer also has its issuer in it, because the subjects of two issuers may have the same name.
+     */
+    public @Nullable String ownerKey() {
+        if (method.equals("anonymous")) {
+            return null;
+        }
+        return consumer.declared()
+                ? consumer.key()
+                : method + " " + claims.getOrDefault("iss", "") + "\n" + consumer.name();
     }
 
     /** A copy with these scopes. */
@@ -54,7 +71,16 @@ public record Identity(
             return false;
         }
 
-        /** {@link #isRevoked} cannot become true while this is unchanged. */
+        /**
+         * As {@link #isRevoked()}, but also true if a change of the configuration has ended the credential.
+         *
+         * @param configured finds a consumer of the live revision by its name
+         */
+        default boolean isRevoked(Function<String, Optional<Consumer>> configured) {
+            return isRevoked();
+        }
+
+        /** {@link #isRevoked()} cannot become true while this is unchanged. */
         default long version() {
             return 0;
         }
@@ -71,6 +97,11 @@ public record Identity(
                 @Override
                 public boolean isRevoked() {
                     return one.isRevoked() || other.isRevoked();
+                }
+
+                @Override
+                public boolean isRevoked(Function<String, Optional<Consumer>> configured) {
+                    return one.isRevoked(configured) || other.isRevoked(configured);
                 }
 
                 @Override

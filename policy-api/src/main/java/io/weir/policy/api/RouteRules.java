@@ -5,6 +5,7 @@ import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.RequestInputs;
 import io.weir.protocol.hash.Sha256;
@@ -32,6 +33,12 @@ public record RouteRules(
         List<Policy> policies,
         List<Adaptation> adaptations) {
     private static final int DIGEST_BYTES = 6;
+
+    public static RouteRules of(RouteDescription route) {
+        return route.version()
+                .map(version -> of(version.api(), version.own(), route.allPolicies()))
+                .orElseGet(() -> of(route.route().orElseThrow(), route.policies()));
+    }
 
     public static RouteRules of(Route route, List<Policy> policies) {
         String text = text(route.rewrite(), route.request());

@@ -1,7 +1,9 @@
 package io.weir.policy.api;
 
+import io.weir.config.model.Step;
+
 /** The positions of filters, in the order in which they run. An earlier filter sees requests that a later one rejects. */
-public enum Stage {
+public enum Stage implements Step {
     /** First, so that all problem responses have the id. */
     REQUEST_ID,
     /** Before other translations of the response, so that none of them changes a page. */
@@ -16,11 +18,14 @@ public enum Stage {
     /** Checks that need no identity: address, sizes, WebSocket, CSRF. */
     PROTECT,
     AUTHENTICATE,
+    /** After signatures, which cover the coded body, and before all that judge its content. Decoding begins when the body is read. */
+    DECOMPRESS,
     /** Reads the call of an MCP client, by which the later stages decide. */
     MCP,
     AUTHORIZE,
+    /** Access rules that read headers, so that they see what an external server has set. */
+    AUTHORIZE_HEADERS,
     RATE_LIMIT,
-    DECOMPRESS,
     VALIDATE,
     GRAPHQL,
     CACHE,
@@ -42,11 +47,24 @@ public enum Stage {
     TARGET,
     /** After all that may reject a request, so that its key stays free. */
     IDEMPOTENCY,
+    /** Counts the requests with an idempotency key in their quotas, unless they were answered by a replay. */
+    QUOTA_OF_NEW,
     /** This and the later stages run again for each provider that is tried. */
     MODELS,
     /** Sees the body that the backend will get. */
     BUDGET,
     /** After all that may store a response, so that none sees an unfiltered list of tools. */
     MCP_TOOLS,
-    STICKY_SESSION
+    STICKY_SESSION;
+
+    @Override
+    @SuppressWarnings("EnumOrdinal") // the order of the constants is that of the filters
+    public int rank() {
+        return ordinal();
+    }
+
+    @Override
+    public boolean followsAdaptation() {
+        return compareTo(ADAPT) > 0;
+    }
 }

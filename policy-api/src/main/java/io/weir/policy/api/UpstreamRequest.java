@@ -3,6 +3,7 @@ package io.weir.policy.api;
 import io.weir.protocol.grpc.GrpcWebForm;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** The request that the backend will get: the client's, with the changes of the filters so far. The getters allocate. */
@@ -39,6 +40,15 @@ public interface UpstreamRequest {
 
     /** Removes a header of the client, such as a credential. Lines of {@link #addLines} and of the gateway stay. */
     void removeClientHeader(HeaderName name);
+
+    /**
+     * Declares that the calling filter is the only source of these headers. {@link FilterContext#current} then lacks the client's, even
+     * if the filter has no value for this request. It removes nothing. The array is shared and must not be modified.
+     */
+    default void reserveHeaders(HeaderName[] names) {}
+
+    /** As {@link #reserveHeaders}, for query parameters. */
+    default void reserveParameters(Collection<String> names) {}
 
     /** Removes all parameters with that name, also after {@link #setTarget}. A second call for a name has no effect, so a filter protects a parameter of its own by removing the client's first. */
     void removeQueryParameter(String name);

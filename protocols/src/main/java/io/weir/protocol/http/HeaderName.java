@@ -42,6 +42,19 @@ public final class HeaderName {
         return true;
     }
 
+    /** Whether two ranges have names that {@link #loose} takes for equal. */
+    public static boolean areAlike(byte[] buffer, int start, int end, int otherStart, int otherEnd) {
+        if (end - start != otherEnd - otherStart) {
+            return false;
+        }
+        for (int i = 0; i < end - start; i++) {
+            if (loosely(buffer[start + i]) != loosely(buffer[otherStart + i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static byte loosely(byte b) {
         return b == '_' ? (byte) '-' : Octets.lower(b);
     }

@@ -80,6 +80,11 @@ public interface RequestHead {
 
     int valueEnd(int field);
 
+    /** Whether a policy has set this header. Only {@code FilterContext.current()} has such headers, before all others. */
+    default boolean isSetByPolicy(int field) {
+        return false;
+    }
+
     /** The address of the client, after trusted forwarding was resolved: 4 or 16 bytes; not to be modified. */
     byte[] clientAddress();
 

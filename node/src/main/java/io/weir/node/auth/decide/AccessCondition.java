@@ -22,6 +22,14 @@ public interface AccessCondition {
     /** Only {@link Ternary#YES} allows the request. {@link Ternary#UNKNOWN}: more information about the caller might. */
     Ternary evaluate(AccessSubject subject);
 
+    /**
+     * Whether it holds because of who the caller is: by a name, group, plan or scope, or by {@code anyone}. A condition that a stranger
+     * meets as well, such as one on the method, only restricts.
+     */
+    default boolean names(AccessSubject subject) {
+        return false;
+    }
+
     /** The scopes that would admit a denied caller; empty if none would help. */
     default Set<String> neededScopes(AccessSubject subject) {
         return scopes(subject).orElse(Set.of());
@@ -48,7 +56,7 @@ public interface AccessCondition {
         } else if (rule instanceof AccessRule.Method method) {
             return new MethodAccess(method);
         } else if (rule instanceof AccessRule.Anyone) {
-            return subject -> Ternary.YES;
+            return naming(subject -> Ternary.YES);
         } else if (rule instanceof AccessRule.Cel cel) {
             return new ExpressionAccess(Expression.of(Unicode.normalize(cel.text())));
         }
@@ -61,18 +69,42 @@ public interface AccessCondition {
             return subject -> subject.isAuthenticated() ? Ternary.YES : Ternary.UNKNOWN;
         } else if (rule instanceof AccessRule.Group group) {
             String name = Unicode.normalize(group.name());
-            return subject -> subject.isKnown() ? subject.inGroup(name) : Ternary.UNKNOWN;
+            return naming(subject -> subject.isKnown() ? subject.inGroup(name) : Ternary.UNKNOWN);
         } else if (rule instanceof AccessRule.Scope scope) {
             return new ScopeAccess(scope.name());
         } else if (rule instanceof AccessRule.Claim claim) {
             return new ClaimAccess(claim);
         } else if (rule instanceof AccessRule.ConsumerNamed consumer) {
             String name = Unicode.normalize(consumer.name());
-            return subject -> subject.isKnown() ? Ternary.of(name.equals(subject.consumer())) : Ternary.UNKNOWN;
+            return naming(subject -> subject.isKnown() ? Ternary.of(name.equals(subject.consumer())) : Ternary.UNKNOWN);
         } else if (rule instanceof AccessRule.Plan plan) {
-            return subject -> subject.isKnown() ? Ternary.of(plan.name().equals(subject.plan())) : Ternary.UNKNOWN;
+            return naming(
+                    subject -> subject.isKnown() ? Ternary.of(plan.name().equals(subject.plan())) : Ternary.UNKNOWN);
         }
         throw new IllegalStateException("unsupported condition " + rule);
+    }
+
+    private static AccessCondition naming(AccessCondition condition) {
+        return new AccessCondition() {
+            @Override
+            public Ternary evaluate(AccessSubject subject) {
+                return condition.evaluate(subject);
+            }
+
+            @Override
+            public boolean names(AccessSubject subject) {
+                return evaluate(subject) == Ternary.YES;
+            }
+        };
+    }
+
+    private static boolean anyNames(AccessCondition[] items, AccessSubject subject) {
+        for (AccessCondition item : items) {
+            if (item.names(subject)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static AccessCondition[] each(List<AccessRule> rules) {
@@ -85,6 +117,11 @@ public interface AccessCondition {
 
         AllAccess(AccessCondition[] items) {
             this.items = items;
+        }
+
+        @Override
+        public boolean names(AccessSubject subject) {
+            return anyNames(items, subject) && evaluate(subject) == Ternary.YES;
         }
 
         @Override
@@ -119,6 +156,11 @@ public interface AccessCondition {
 
         AnyAccess(AccessCondition[] items) {
             this.items = items;
+        }
+
+        @Override
+        public boolean names(AccessSubject subject) {
+            return anyNames(items, subject);
         }
 
         @Override
@@ -264,6 +306,11 @@ public interface AccessCondition {
         }
 
         @Override
+        public boolean names(AccessSubject subject) {
+            return evaluate(subject) == Ternary.YES && evaluate(subject.asStranger()) != Ternary.YES;
+        }
+
+        @Override
         public Ternary evaluate(AccessSubject subject) {
             Optional<Boolean> holds = expression.evaluate(subject);
             return holds.isPresent() ? Ternary.of(holds.get()) : Ternary.UNKNOWN;
@@ -302,6 +349,11 @@ public interface AccessCondition {
         ScopeAccess(String scope) {
             this.scope = scope;
             this.itself = Optional.of(Set.of(scope));
+        }
+
+        @Override
+        public boolean names(AccessSubject subject) {
+            return evaluate(subject) == Ternary.YES;
         }
 
         @Override

@@ -27,6 +27,9 @@ public interface AccessSubject extends Expression.Values {
     /** Empty when there is none. */
     String plan();
 
+    /** The same request and claims from a consumer with another name, and without groups, plan, scopes and metadata. */
+    AccessSubject asStranger();
+
     /** The method's token. */
     String method();
 

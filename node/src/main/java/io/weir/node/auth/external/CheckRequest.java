@@ -67,7 +67,7 @@ final class CheckRequest {
     private static Message.Builder http(CoreContext exchange, byte @Nullable [] body) {
         RequestHead head = exchange.head();
         Map<String, String> headers = headers(exchange);
-        String target = utf8(RequestUrl.withQuery(head.text(head.pathStart(), head.pathEnd()), head));
+        String target = utf8(RequestUrl.withQuery(head.text(head.pathStart(), head.pathEnd()), exchange.current()));
         String scheme = RequestUrl.scheme(exchange);
         headers.putAll(Map.of(
                 ":method", head.methodText(),

@@ -4,6 +4,7 @@ import io.weir.node.state.CoreContext;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.UpstreamRequest;
+import io.weir.policy.api.support.ContentEncoding;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.value.QueryEdits;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a server decide about each request, over Envoy's external authorization protocol. */
@@ -19,6 +21,11 @@ public final class ExtAuthzFilter implements Filter {
     private static final Problem DENIED = Problem.of(403, "forbidden", "Access denied");
     private static final Problem UNAVAILABLE =
             Problem.of(503, "authorization-unavailable", "Authorization is temporarily unavailable");
+
+    private static final Problem CODED = Problem.of(415, "unsupported-media-type", "Unsupported content encoding")
+            .withDetail("The body is checked, so it must not be compressed.");
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+    private static final String GRPC = "application/grpc";
 
     private final ExtAuthzPolicy policy;
 
@@ -33,15 +40,35 @@ public final class ExtAuthzFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        return policy.maxBodyBytes() == 0
-                ? ask(exchange, null)
-                : CoreContext.of(exchange).readFirstMessage(policy.maxBodyBytes(), body -> ask(exchange, body));
+        return decide(exchange, body -> ask(exchange, body));
     }
 
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
-        note.accept("would ask " + policy.upstream() + "; assumed to allow it");
-        return Outcome.CONTINUE;
+        return decide(exchange, body -> {
+            note.accept("would ask " + policy.upstream() + "; assumed to allow it");
+            return Outcome.CONTINUE;
+        });
+    }
+
+    /** The server must not get a body in a coding that only the backend can read. */
+    private Outcome decide(FilterContext exchange, Function<byte @Nullable [], Outcome> server) {
+        if (policy.maxBodyBytes() == 0) {
+            return server.apply(null);
+        }
+        if (exchange.body().length() != 0 && ContentEncoding.isCoded(exchange)) {
+            exchange.response().addHeader("Accept-Encoding", "identity");
+            return exchange.deny(CODED);
+        }
+        return CoreContext.of(exchange)
+                .readFirstMessage(
+                        policy.maxBodyBytes(),
+                        body -> isCompressedMessage(exchange, body) ? exchange.deny(CODED) : server.apply(body));
+    }
+
+    private static boolean isCompressedMessage(FilterContext exchange, byte[] body) {
+        String type = exchange.request().header(CONTENT_TYPE);
+        return body.length > 0 && body[0] == 1 && type != null && type.regionMatches(true, 0, GRPC, 0, GRPC.length());
     }
 
     private Outcome ask(FilterContext exchange, byte @Nullable [] body) {
@@ -53,11 +80,11 @@ public final class ExtAuthzFilter implements Filter {
                 CHECK,
                 question,
                 policy.timeout(),
-                reply -> exchange.resume(decide(exchange, reply))));
+                reply -> exchange.resume(onReply(exchange, reply))));
         return Outcome.WAIT;
     }
 
-    private Outcome decide(FilterContext exchange, byte @Nullable [] reply) {
+    private Outcome onReply(FilterContext exchange, byte @Nullable [] reply) {
         Optional<CheckResponse> decision = Optional.ofNullable(reply).flatMap(CheckResponse::parse);
         if (decision.isEmpty()) {
             return policy.admitsWhenDown() ? Outcome.CONTINUE : exchange.deny(UNAVAILABLE);

@@ -1,6 +1,7 @@
 package io.weir.node.auth.external;
 
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.PolicyModule;
@@ -17,7 +18,14 @@ public final class ExtAuthzModule implements PolicyModule {
                         "a mapping such as { upstream: opa }",
                         ExtAuthzReader::read,
                         Rule.GUARDS)
-                .checkRoutes(ExtAuthzModule::check));
+                .checkRoutes(ExtAuthzModule::check)
+                .uses((policy, uses) -> {
+                    if (policy.maxBodyBytes() > 0) {
+                        uses.at(Stage.AUTHORIZE)
+                                .judges(Use.Part.BODY_FORMAT)
+                                .add(Use.Role.CHOOSES_BY, Use.Part.BODY, "");
+                    }
+                }));
     }
 
     @Override

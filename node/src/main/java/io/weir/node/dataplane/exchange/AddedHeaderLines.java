@@ -14,7 +14,8 @@ final class AddedHeaderLines {
     /** The header's values joined by commas, or null if absent. */
     static @Nullable String find(List<byte[]> blocks, HeaderName name) {
         String found = null;
-        for (byte[] block : blocks) {
+        for (int i = 0; i < blocks.size(); i++) {
+            byte[] block = blocks.get(i);
             for (int start = 0; start < block.length; start = end(block, start)) {
                 int colon = colon(block, start);
                 if (name.matches(block, start, colon)) {

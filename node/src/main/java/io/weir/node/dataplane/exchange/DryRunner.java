@@ -10,6 +10,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.parse.Units;
 import io.weir.node.balancing.BalancingPicker;
@@ -63,8 +64,7 @@ public final class DryRunner {
     private final Snapshot snapshot;
     private final Optional<LimitQuery> limits;
     private final LoopExchanges traffic;
-    private final Map<String, List<String>> policyNames;
-    private final Map<String, Policy> policies = new HashMap<>();
+    private final Map<String, RouteDescription> routes = new HashMap<>();
     private @Nullable Run current;
 
     /** @param limits empty for a replay, which leaves out current state and other candidate routes */
@@ -77,8 +77,7 @@ public final class DryRunner {
         this.snapshot = snapshot;
         this.limits = limits;
         GatewayConfig document = snapshot.document();
-        document.policies().forEach(policy -> policies.put(policy.name(), policy));
-        policyNames = document.policiesByRoute();
+        RouteDescription.of(document).forEach(route -> routes.put(route.name(), route));
         Snapshots own = new Snapshots(like.snapshots().maintenance());
         own.activate(new Snapshot(
                 snapshot.revision(),
@@ -107,9 +106,8 @@ public final class DryRunner {
     }
 
     public List<Policy> policiesOf(String route) {
-        return policyNames.getOrDefault(route, List.of()).stream()
-                .flatMap(name -> Stream.ofNullable(policies.get(name)))
-                .toList();
+        RouteDescription described = routes.get(route);
+        return described == null ? List.of() : described.policies();
     }
 
     /** Blocks until the request is decided. */

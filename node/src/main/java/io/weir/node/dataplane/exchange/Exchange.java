@@ -20,8 +20,10 @@ import io.weir.node.state.RequestTrace;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
+import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedResponse;
@@ -89,7 +91,7 @@ public final class Exchange {
     private final RequestParser parser;
     private final Forwarder forwarding;
     private final @Nullable RequestTrace reusedTrace;
-    private final Progress progress = new Progress();
+    final Progress progress = new Progress();
     private final BodyReader body = new BodyReader();
     private final StoredResponseSender serving = new StoredResponseSender(this);
     private @Nullable ClientStream client;
@@ -384,6 +386,7 @@ public final class Exchange {
         } else if (outcome == Filter.Outcome.WAIT) {
             enter(Phase.AWAIT);
             progress.awaited = true;
+
             awaitOthersOrBody();
         }
         return outcome == Filter.Outcome.CONTINUE;
@@ -512,11 +515,45 @@ public final class Exchange {
             reply(redirect.status(), "", NOTHING);
         } else if (admit()) {
 
-            if (context.identity != null && !progress.background && credentialLifetime == null) {
-                traffic.identified().enter(this, context.identity.lifetime());
+            if (hasLostCredential()) {
+                denyCredential();
+            } else {
+                forwarding.start();
             }
-            forwarding.start();
         }
+    }
+
+    /** From now until the exchange ends. */
+    @SuppressWarnings("ReferenceEquality")
+    void watchCredential(CredentialLifetime lifetime) {
+        traffic.identified().leave(this);
+        boolean undecided = phase == Phase.DECIDE || phase == Phase.AWAIT;
+        if (undecided && lifetime != CredentialLifetime.ENDLESS && !progress.background) {
+            traffic.identified().enter(this, lifetime, isCheckOutdated(lifetime));
+        }
+    }
+
+    private boolean isCheckOutdated(CredentialLifetime lifetime) {
+        return lifetime.version() != progress.checkedVersion
+                || loop.snapshots().current().revision() != progress.checkedRevision;
+    }
+
+    /** Call before each attempt. It looks nothing up unless something has changed since the credential was checked. */
+    boolean hasLostCredential() {
+        Identity identity = context.identity;
+        if (identity == null) {
+            return false;
+        }
+        CredentialLifetime lifetime = identity.lifetime();
+        long end = lifetime.endMillis();
+        return end != Long.MAX_VALUE && System.currentTimeMillis() >= end
+                || isCheckOutdated(lifetime)
+                        && loop.snapshots().current().routing().isRevoked(lifetime);
+    }
+
+    private void denyCredential() {
+        record.denialReason(DenialReason.REVOKED);
+        respondWithProblem(DataPlaneProblems.UNAUTHENTICATED);
     }
 
     int currentFilter() {
@@ -567,9 +604,9 @@ public final class Exchange {
             forwarding.abandon();
             record.resetBy(ExchangeRecord.Reset.CREDENTIAL_ENDED);
             abortResponse(GrpcCode.UNAUTHENTICATED, "The credential is no longer valid");
-        } else if (phase == Phase.CONNECT || phase == Phase.FORWARD) {
+        } else if (phase == Phase.AWAIT || phase == Phase.CONNECT || phase == Phase.FORWARD) {
             forwarding.abandon();
-            respondWithProblem(DataPlaneProblems.UNAUTHENTICATED);
+            denyCredential();
         }
     }
 
@@ -697,7 +734,9 @@ public final class Exchange {
         record.endNanos = System.nanoTime();
         record.head = progress.decided ? request : null;
         record.bytesIn = progress.decided ? body.data() : 0;
-        record.consumer = context.identity == null ? record.keyOwner : context.identity.consumer();
+        record.consumer = record.countedAs != null
+                ? record.countedAs
+                : context.identity == null ? record.keyOwner : context.identity.consumer();
 
         record.protocol = context.protocol();
         record.tls = context.tls();

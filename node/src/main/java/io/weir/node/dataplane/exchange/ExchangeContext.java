@@ -15,6 +15,7 @@ import io.weir.node.state.decide.Slot;
 import io.weir.node.websocket.WebSocketPolicy;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ClientTls;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.RequestBody;
@@ -63,6 +64,9 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     int timesSent;
 
+    /** A policy has chosen an upstream that is none of the route's. It gets neither the route's host nor its secrets. */
+    boolean elsewhere;
+
     @Nullable
     Failover failover;
 
@@ -99,6 +103,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         plugin = null;
         headListener = null;
         target = null;
+        elsewhere = false;
         stuckTo = null;
         failover = null;
         timesSentElsewhere = 0;
@@ -208,6 +213,11 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     }
 
     @Override
+    public RequestHead current() {
+        return exchange.changes.current();
+    }
+
+    @Override
     public RouteMatch match() {
         return exchange.match;
     }
@@ -240,6 +250,13 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public void identify(Identity newIdentity) {
         identity = newIdentity;
+        exchange.watchCredential(newIdentity.lifetime());
+    }
+
+    @Override
+    public void beginCredentialCheck(long version) {
+        exchange.progress.checkedVersion = version;
+        exchange.progress.checkedRevision = exchange.snapshot.revision();
     }
 
     @Override
@@ -444,6 +461,10 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     public void sendTo(UpstreamPlan upstream) {
         target = upstream;
         exchange.record.upstream = upstream.name();
+        elsewhere = true;
+        for (UpstreamPlan own : targets().upstreams()) {
+            elsewhere &= !own.name().equals(upstream.name());
+        }
     }
 
     @Override
@@ -454,6 +475,16 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public Map<String, String> headers() {
         return exchange.changes.headers();
+    }
+
+    @Override
+    public String clientQuery() {
+        return exchange.changes.clientQuery();
+    }
+
+    @Override
+    public void countAs(ConsumerPlan consumer) {
+        exchange.record.countedAs = consumer;
     }
 
     @Override

@@ -142,9 +142,12 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             unanswered.increment();
         }
         Route.Action.Hedge hedging = exchange.preparedRoute().hedge;
-        hedge = hedging == null ? null : HedgedRequest.of(exchange, this, traffic, hedging);
+        hedge = hedging == null || !target.model().allowsHedging()
+                ? null
+                : HedgedRequest.of(exchange, this, traffic, hedging);
         upload.prepare(target.model().protocol(), hedge != null);
-        if (exchange.preparedRoute().mirrors.length > 0) {
+        if (exchange.preparedRoute().mirrors.length > 0 && !exchange.progress.mirrored) {
+            exchange.progress.mirrored = true;
             upload.copyTo(RequestCopies.draw(exchange, traffic));
         }
         if (exchange.response.watched == null && exchange.context.failover == null) { // these may repeat the request
@@ -323,6 +326,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     @Override
     public void onConnection(UpstreamStream taken) {
+
         bound = taken.useFor(exchange.client().channel(), exchange.request);
         connection = taken;
         relocates = true;
@@ -341,6 +345,12 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             return;
         }
         upload.begin(taken);
+        if (exchange.hasLostCredential()) {
+            abandonConnection();
+            releaseEndpoint();
+            exchange.onCredentialInvalid();
+            return;
+        }
         RequestHeadWriter.write(
                 loop.headBytes(),
                 exchange,
@@ -369,12 +379,12 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         return attempts.beside(endpoint());
     }
 
-    /** Sends the request of a hedge. Returns false if there are no credentials for it. */
+    /** Sends the request of a hedge. Returns false if the backend's or the client's credentials are lacking. */
     boolean sendAgain(UpstreamStream to, EndpointPlan other, ResponseSink sink, long nowNanos) {
         to.useFor(exchange.client().channel(), exchange.request);
         to.begin(sink, isHead());
         exchange.context.timesSent++;
-        if (upload.sendAgain(to, rules().plan, other, nowNanos)) {
+        if (!exchange.hasLostCredential() && upload.sendAgain(to, rules().plan, other, nowNanos)) {
             return true;
         }
         exchange.context.timesSent--;

@@ -15,6 +15,7 @@ import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.InUse;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.LogThrottle;
@@ -295,20 +296,22 @@ public final class LoopExchanges {
         private @Nullable Exchange first;
         private boolean looks;
         private long version;
+        private long revision;
         private long nextMillis = Long.MAX_VALUE;
 
         IdentifiedExchanges(LoopExchanges traffic) {
             this.traffic = traffic;
         }
 
-        void enter(Exchange exchange, CredentialLifetime credentialLifetime) {
+        /** @param outdated whether something has changed while the credential was checked */
+        void enter(Exchange exchange, CredentialLifetime credentialLifetime, boolean outdated) {
             exchange.credentialLifetime = credentialLifetime;
             exchange.nextIdentified = first;
             if (first != null) {
                 first.previousIdentified = exchange;
             }
             first = exchange;
-            nextMillis = Math.min(nextMillis, credentialLifetime.endMillis());
+            nextMillis = outdated ? 0 : Math.min(nextMillis, credentialLifetime.endMillis());
             if (!looks) {
                 looks = true;
                 nextMillis = Math.min(nextMillis, System.currentTimeMillis() + LOOK_ANYWAY_MILLIS);
@@ -350,8 +353,10 @@ public final class LoopExchanges {
             long now = System.currentTimeMillis();
             CredentialLifetime credentialLifetime = some.credentialLifetime;
             long known = credentialLifetime == null ? version : credentialLifetime.version();
-            if (known != version || now >= nextMillis) {
+            long live = traffic.loop().snapshots().current().revision();
+            if (known != version || live != revision || now >= nextMillis) {
                 version = known;
+                revision = live;
                 nextMillis = now + LOOK_ANYWAY_MILLIS;
                 lookAtAll(now);
             }
@@ -360,12 +365,13 @@ public final class LoopExchanges {
 
         private void lookAtAll(long now) {
             List<Exchange> over = new ArrayList<>();
+            Routing live = traffic.loop().snapshots().current().routing();
             for (Exchange exchange = first; exchange != null; exchange = exchange.nextIdentified) {
                 CredentialLifetime credentialLifetime = exchange.credentialLifetime;
                 long end = credentialLifetime == null
                         ? Long.MAX_VALUE
                         : exchange.credentialDeadline(credentialLifetime.endMillis(), now);
-                if (credentialLifetime != null && credentialLifetime.isRevoked() || now >= end) {
+                if (credentialLifetime != null && live.isRevoked(credentialLifetime) || now >= end) {
                     over.add(exchange);
                 } else {
                     nextMillis = Math.min(nextMillis, end);

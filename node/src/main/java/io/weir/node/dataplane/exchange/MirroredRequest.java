@@ -55,7 +55,7 @@ final class MirroredRequest extends SideRequest {
 
         HeadBuffer lines = loop.headBytes();
         boolean trailers = endpoint.protocol() != UpstreamProtocol.HTTP_1_1;
-        RequestHeadWriter.write(lines, exchange, endpoint.origin(), false, trailers, record.startNanos);
+        RequestHeadWriter.write(lines, exchange, endpoint.origin(), false, trailers, record.startNanos, true);
         head = Arrays.copyOf(lines.bytes(), lines.length() - 2);
     }
 

@@ -12,6 +12,7 @@ import io.weir.protocol.http.Octets;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class PreparedRoute {
     final RoutePlan decided;
 
     final byte[] requestLines;
+    final byte[] requestLinesWithoutSecrets;
     final byte[] responseLines;
 
     /** The lines for local responses, which keep their own content type. */
@@ -90,6 +92,11 @@ final class PreparedRoute {
                         plan.request().add(),
                         List.of()),
                 "");
+        Map<String, String> plain = new LinkedHashMap<>(plan.request().set());
+        plain.keySet().removeAll(plan.request().secrets().keySet());
+        requestLinesWithoutSecrets = plan.request().secrets().isEmpty()
+                ? requestLines
+                : lines(new FieldEdits(plain, plan.request().add(), List.of()), "");
         responseRemoved = removed(plan.response());
         withheld = Stream.of(requestRemoved).mapToInt(ForwardingHeaders::bit).reduce(0, (a, b) -> a | b);
         addsVia = Stream.of(responseRemoved).noneMatch(VIA::equals);

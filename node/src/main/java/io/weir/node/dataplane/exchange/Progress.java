@@ -18,6 +18,14 @@ final class Progress {
     /** The admission of the upstream has run. */
     boolean admitted;
 
+    /** The version of the revocations and the revision against which its credential was checked; -1 if they are not known. */
+    long checkedVersion;
+
+    long checkedRevision;
+
+    /** Its mirrors have been drawn. */
+    boolean mirrored;
+
     /** The request is the gateway's own, and is not logged. */
     boolean background;
 
@@ -29,6 +37,9 @@ final class Progress {
         accepted = false;
         awaited = false;
         admitted = false;
+        checkedVersion = -1;
+        checkedRevision = -1;
+        mirrored = false;
         background = false;
     }
 }

@@ -12,9 +12,11 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryParameter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +38,12 @@ final class RequestChanges implements UpstreamRequest {
     final List<Header> setHeaders = new ArrayList<>(0);
     /** Headers that were removed must not return as trailers. */
     final List<HeaderName> refusedTrailers = new ArrayList<>(4);
+    /** What filters had set, and later ones have removed. It still serves as a key. */
+    final List<Header> withdrawn = new ArrayList<>(0);
+
+    final List<String> reservedParameters = new ArrayList<>(0);
+    private final List<HeaderName[]> reservedHeaders = new ArrayList<>(0);
+
     /** Path and query in place of the client's, with {@link #ownMethod}. */
     @Nullable
     String ownTarget;
@@ -50,6 +58,14 @@ final class RequestChanges implements UpstreamRequest {
 
     private final Exchange exchange;
     private boolean withoutTrailers;
+
+    /** The result of {@link #current} until the next change. */
+    private @Nullable CurrentRequest current;
+
+    /** Serves the first call of each request. A filter may keep the result, so later calls get their own. */
+    private @Nullable CurrentRequest reused;
+
+    private boolean reusedIsTaken;
 
     RequestChanges(Exchange exchange) {
         this.exchange = exchange;
@@ -67,6 +83,49 @@ final class RequestChanges implements UpstreamRequest {
         withheld = 0;
         propagated = null;
         withoutTrailers = false;
+        withdrawn.clear();
+        reservedParameters.clear();
+        reservedHeaders.clear();
+        current = null;
+        reusedIsTaken = false;
+        if (reused != null && reused.isLarge()) {
+            reused = null;
+        }
+    }
+
+    /** See {@code FilterContext.current}. */
+    RequestHead current() {
+        if (current == null) {
+            CurrentRequest empty = reused == null || reusedIsTaken ? new CurrentRequest(exchange.request) : reused;
+            reused = reused == null ? empty : reused;
+            reusedIsTaken = true;
+            current = empty.fill(this, exchange.client().peer());
+        }
+        return current;
+    }
+
+    @Override
+    public void reserveHeaders(HeaderName[] names) {
+        reservedHeaders.add(names);
+        current = null;
+    }
+
+    @Override
+    public void reserveParameters(Collection<String> names) {
+        reservedParameters.addAll(names);
+        current = null;
+    }
+
+    /** Whether the client's header with the name in this range is reserved. */
+    boolean isReserved(int start, int end) {
+        for (int i = 0; i < reservedHeaders.size(); i++) {
+            for (HeaderName name : reservedHeaders.get(i)) {
+                if (name.matches(exchange.request.buffer(), start, end)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Takes over the changes of a request that this one repeats as a GET. */
@@ -79,6 +138,9 @@ final class RequestChanges implements UpstreamRequest {
         setHeaders.addAll(first.setHeaders);
         droppedParameters.addAll(first.droppedParameters);
         droppedCookies.addAll(first.droppedCookies);
+        withdrawn.addAll(first.withdrawn);
+        reservedHeaders.addAll(first.reservedHeaders);
+        reservedParameters.addAll(first.reservedParameters);
     }
 
     /** No trailers will be forwarded, so none has to be rejected. */
@@ -106,6 +168,10 @@ final class RequestChanges implements UpstreamRequest {
             int question = own.indexOf('?');
             return question < 0 ? "" : own.substring(question + 1);
         }
+        return clientQuery();
+    }
+
+    String clientQuery() {
         HeadBuffer scratch = exchange.loop.headBytes().clear();
         RequestHeadWriter.query(scratch, exchange.request, droppedParameters);
         return text(scratch, Math.min(1, scratch.length()));
@@ -146,17 +212,32 @@ final class RequestChanges implements UpstreamRequest {
     public void setTarget(String method, String path, String query) {
         ownMethod = method;
         ownTarget = query.isEmpty() ? path : path + '?' + query;
+        current = null;
     }
 
     @Override
     public @Nullable String header(HeaderName name) {
-        for (Header field : setHeaders) {
-            if (field.name().equals(name)) {
-                return field.value();
+        String own = ownHeader(name);
+        return own == null ? clientHeader(name) : own;
+    }
+
+    private @Nullable String ownHeader(HeaderName name) {
+        for (int i = 0; i < setHeaders.size(); i++) {
+            if (setHeaders.get(i).name().equals(name)) {
+                return setHeaders.get(i).value();
             }
         }
-        String added = AddedHeaderLines.find(requestLines, name);
-        return added == null ? clientHeader(name) : added;
+        return AddedHeaderLines.find(requestLines, name);
+    }
+
+    /** Removes what filters have set. */
+    private void withdraw(HeaderName name) {
+        String own = ownHeader(name);
+        if (own != null) {
+            withdrawn.add(new Header(name, own));
+            AddedHeaderLines.drop(requestLines, name);
+            setHeaders.removeIf(field -> field.name().equals(name));
+        }
     }
 
     /** See {@code CoreContext.headers}. */
@@ -178,17 +259,19 @@ final class RequestChanges implements UpstreamRequest {
     public void setHeader(HeaderName name, String value) {
         removeHeader(name);
         setHeaders.add(new Header(name, value));
+        current = null;
     }
 
     @Override
     public void addLines(byte[] lines) {
         requestLines.add(lines);
+        current = null;
     }
 
     @Override
     public void removeHeader(HeaderName name) {
+        withdraw(name);
         removeClientHeader(name);
-        AddedHeaderLines.drop(requestLines, name);
         withheld |= ForwardingHeaders.bit(name);
     }
 
@@ -198,7 +281,9 @@ final class RequestChanges implements UpstreamRequest {
         if (!withoutTrailers) {
             refusedTrailers.add(name);
         }
-        setHeaders.removeIf(field -> field.name().equals(name));
+        if (!setHeaders.isEmpty()) {
+            setHeaders.removeIf(field -> field.name().equals(name));
+        }
     }
 
     @Override
@@ -236,13 +321,8 @@ final class RequestChanges implements UpstreamRequest {
 
     /** What the route's edits remove or replace, they do of what filters have said, too. */
     void applyRouteEdits() {
-        HeaderName[] edited = exchange.preparedRoute().requestRemoved();
-        for (int i = 0; i < edited.length; i++) {
-            HeaderName name = edited[i];
-            AddedHeaderLines.drop(requestLines, name);
-            if (!setHeaders.isEmpty()) {
-                setHeaders.removeIf(field -> field.name().equals(name));
-            }
+        for (HeaderName name : exchange.preparedRoute().requestRemoved()) {
+            withdraw(name);
         }
     }
 

@@ -40,6 +40,18 @@ final class RequestHeadWriter {
             boolean chunked,
             boolean trailers,
             long nowNanos) {
+        write(out, exchange, endpoint, chunked, trailers, nowNanos, !exchange.context.elsewhere);
+    }
+
+    /** @param ofRoute whether the route itself names the upstream */
+    static void write(
+            HeadBuffer out,
+            Exchange exchange,
+            EndpointPlan.Origin endpoint,
+            boolean chunked,
+            boolean trailers,
+            long nowNanos,
+            boolean ofRoute) {
         ParsedRequest request = exchange.request;
         PreparedRoute preparedRoute = exchange.preparedRoute();
         RequestChanges changes = exchange.changes;
@@ -47,7 +59,7 @@ final class RequestHeadWriter {
         byte[] buffer = request.buffer();
         target(out.clear(), exchange, preparedRoute);
         out.add(VERSION).add(HOST);
-        if (preparedRoute.host != null) {
+        if (ofRoute && preparedRoute.host != null) {
             out.add(preparedRoute.host).line();
         } else if (endpoint.replacesHost()) {
             out.add(endpoint.authority()).line();
@@ -83,10 +95,11 @@ final class RequestHeadWriter {
             out.add(lines.get(i));
         }
         ownFields(out, changes.setHeaders);
-        out.add(preparedRoute.requestLines).line();
+        out.add(ofRoute ? preparedRoute.requestLines : preparedRoute.requestLinesWithoutSecrets)
+                .line();
     }
 
-    private static void ownFields(HeadBuffer out, List<RequestChanges.Header> fields) {
+    static void ownFields(HeadBuffer out, List<RequestChanges.Header> fields) {
         for (int i = 0; i < fields.size(); i++) {
             RequestChanges.Header field = fields.get(i);
             out.add(field.name().toString()).add(NAME_END).add(field.value()).line();

@@ -85,4 +85,9 @@ record TestSubject(
     public @Nullable Object claim(String name) {
         return claims.get(name);
     }
+
+    @Override
+    public AccessSubject asStranger() {
+        throw new UnsupportedOperationException();
+    }
 }

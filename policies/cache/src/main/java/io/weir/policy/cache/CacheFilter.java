@@ -63,7 +63,7 @@ public final class CacheFilter implements Filter {
         if (exchange.isWebSocket() || exchange.body().length() != 0) {
             return Outcome.CONTINUE;
         }
-        if (bypass != null && bypass.applies(exchange.head())) {
+        if (bypass != null && bypass.applies(exchange.current())) {
             return pass(exchange, "bypass", "rule");
         }
         rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);
@@ -83,7 +83,7 @@ public final class CacheFilter implements Filter {
             note.accept("bypass: only GET and HEAD without a body are cached");
             return Outcome.CONTINUE;
         }
-        if (bypass != null && bypass.applies(exchange.head())) {
+        if (bypass != null && bypass.applies(exchange.current())) {
             note.accept("bypass: the request has a cookie, header or parameter of bypass");
             return Outcome.CONTINUE;
         }

@@ -2,6 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
@@ -13,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -46,6 +48,7 @@ final class CacheKeyRule {
     private final Optional<List<String>> query;
     private final List<HeaderName> headers;
     private final List<String> cookies;
+    private final PassedOn passedOn;
     private final boolean consumer;
     private final boolean authenticated;
     private final CachePolicy.QueryRules queryRules;
@@ -61,6 +64,7 @@ final class CacheKeyRule {
         headers = policy.headers().stream().map(HeaderName::of).toList();
         cookies = policy.cookies();
         consumer = policy.consumer();
+        passedOn = new PassedOn(policy);
     }
 
     /** Headers that the gateway sets itself. */
@@ -70,7 +74,7 @@ final class CacheKeyRule {
 
     /** Whether the response varies on something that is in neither the client's request nor the key. */
     boolean isBeyondKey(List<String> vary) {
-        return vary.contains("*") || own.isAmong(vary, consumer);
+        return vary.contains("*") || own.isAmong(vary, consumer) || passedOn.leavesOut(vary);
     }
 
     /**
@@ -178,8 +182,24 @@ final class CacheKeyRule {
     /** The part of the key besides URL and {@code Vary}; may be empty. */
     String discriminator(FilterContext exchange, RouteKey route) {
         String key = ofRequest(exchange, route);
+        String passed = passedOn.digest(exchange, route, dropsParameters ? setParameters(exchange, route) : "");
+        key = passed.isEmpty() ? key : key + "\n#" + passed;
         // Each spelling is a variant of the normal URL, so that a purge or an invalidation removes them all.
         return exchange.match().isForwardedAsSent() ? exchange.head().sentPath() + " " + key : key;
+    }
+
+    /** The client's unkeyed parameters have been removed, so a policy has set those that are left. */
+    private String setParameters(FilterContext exchange, RouteKey route) {
+        if (!exchange.current().hasQuery()) {
+            return "";
+        }
+        StringBuilder set = new StringBuilder();
+        for (QueryParameter parameter : QueryParameter.in(exchange.request().query())) {
+            if (!isKeyed(parameter.name()) && !route.query().contains(parameter.name())) {
+                set.append(parameter.raw()).append('&');
+            }
+        }
+        return set.toString();
     }
 
     private String ofRequest(FilterContext exchange, RouteKey route) {
@@ -191,7 +211,7 @@ final class CacheKeyRule {
             return "";
         }
         StringBuilder key = new StringBuilder(exchange.route().name());
-        RequestHead head = exchange.head();
+        RequestHead head = exchange.current();
         for (HeaderName name : headers) {
             String value = head.joined(name, ",");
             key.append('\n').append(value == null ? "" : "=" + value);
@@ -201,7 +221,7 @@ final class CacheKeyRule {
             key.append('\n').append(value == null ? "" : "=" + value);
         }
         if (consumer) {
-            ConsumerPlan caller = exchange.consumer();
+            Identity caller = exchange.identity();
             key.append('\n').append(caller == null ? "" : consumerKey(caller));
         }
         if (!groups.isEmpty()) {
@@ -213,10 +233,13 @@ final class CacheKeyRule {
         return key.toString();
     }
 
-    /** All consumer attributes that backends see, so that leaving a group also changes the key. */
-    private static String consumerKey(ConsumerPlan caller) {
+    /** With the attributes that backends always see, so that leaving a group also changes the key. */
+    private static String consumerKey(Identity identity) {
+        ConsumerPlan caller = identity.consumer();
         String groups = caller.groups().isEmpty() ? "" : String.join(",", new TreeSet<>(caller.groups()));
-        String text = caller.name() + "\n" + groups + "\n" + caller.plan();
+        // The name of a configured consumer can be given to another customer.
+        String text = Objects.requireNonNullElse(identity.ownerKey(), caller.key()) + "\n" + groups + "\n"
+                + caller.plan() + (caller.externalId().isEmpty() ? "" : "\n" + caller.externalId());
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xff) {
                 // Keys are stored in ISO-8859-1, where names in other scripts would all look alike.
@@ -240,7 +263,7 @@ final class CacheKeyRule {
             String value = exchange.request().header(name);
             key.append('\n').append(value == null ? "" : "=" + value);
         }
-        RequestHead head = exchange.head();
+        RequestHead head = exchange.current();
         if (dropsParameters && head.hasQuery() && !route.query().isEmpty()) {
             for (QueryParameter parameter : QueryParameter.in(head.text(head.queryStart(), head.queryEnd()))) {
                 if (route.query().contains(parameter.name())) {

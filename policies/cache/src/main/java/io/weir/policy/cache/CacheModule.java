@@ -1,5 +1,6 @@
 package io.weir.policy.cache;
 
+import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.Caches;
@@ -24,7 +25,8 @@ public final class CacheModule implements PolicyModule {
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
                 .needsConsumer(CachePolicy::consumer)
-                .checkRoutes(CachePolicyReader::checkKey));
+                .checkRoutes(CachePolicyReader::checkKey)
+                .uses((policy, uses) -> uses.at(Stage.CACHE).writes(Use.Part.RECIPIENT)));
     }
 
     @Override

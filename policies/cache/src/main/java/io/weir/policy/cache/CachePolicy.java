@@ -42,7 +42,8 @@ public record CachePolicy(
         QueryRules queryRules,
         boolean ignoresClient,
         Bypass bypass,
-        Optional<String> statusHeader)
+        Optional<String> statusHeader,
+        List<String> ignoredHeaders)
         implements Policy {
     public static final long MEMORY = 64L << 20;
     public static final long MAX_ENTRY = 8L << 20;
@@ -104,7 +105,8 @@ public record CachePolicy(
                 .replace(", queryRules=" + QueryRules.NONE, "")
                 .replace(", ignoresClient=" + ignoresClient, "")
                 .replace(", bypass=" + Bypass.NONE, "")
-                .replace(", statusHeader=" + statusHeader, "");
+                .replace(", statusHeader=" + statusHeader, "")
+                .replace(", ignoredHeaders=[]", "");
         return authenticated ? text.replace(", authenticated=true,", ",") : text;
     }
 

@@ -65,7 +65,9 @@ final class CachePolicyReader {
                         "status-header",
                         text -> HeaderEditTarget.addableHeader(text)
                                 .filter(header -> !header.equalsIgnoreCase("Cache-Status")),
-                        "a header name, e.g. X-Cache-Status"));
+                        "a header name, e.g. X-Cache-Status"),
+                key.map(of -> of.words("ignore-headers", ValueParsers.FIELD, ValueParsers::headerName))
+                        .orElse(List.of()));
         key.ifPresent(MappingReader::end);
         fields.end();
         if (policy.disk().isPresent() && name.length() > MAX_FOLDER_NAME) {

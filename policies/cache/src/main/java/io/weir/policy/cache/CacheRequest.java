@@ -133,7 +133,7 @@ record CacheRequest(
     private static String target(FilterContext exchange, CacheKeyRule rule) {
         RequestHead head = exchange.head();
         String path = head.forwardedPath();
-        if (!head.hasQuery()) {
+        if (!exchange.current().hasQuery()) {
             return path;
         }
         String query = rule.query(exchange.request().query());

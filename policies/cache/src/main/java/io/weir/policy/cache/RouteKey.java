@@ -11,9 +11,11 @@ import java.util.List;
  * @param headers the headers that the rules read
  * @param query the parameters that the rules read
  * @param groups whether the rules read groups of the route's regular expressions
+ * @param metadata whether the rules read the consumer's metadata
  * @param changed whether responses are transformed
  */
-public record RouteKey(String route, List<HeaderName> headers, List<String> query, boolean groups, boolean changed) {
+public record RouteKey(
+        String route, List<HeaderName> headers, List<String> query, boolean groups, boolean metadata, boolean changed) {
     private static final char DIGEST = '~';
 
     /** @param digest of the rules; empty: there are none */
@@ -23,6 +25,7 @@ public record RouteKey(String route, List<HeaderName> headers, List<String> quer
                 inputs.headers().stream().sorted().map(HeaderName::of).toList(),
                 inputs.query().stream().sorted().toList(),
                 inputs.groups(),
+                inputs.metadata(),
                 changed);
     }
 

@@ -60,7 +60,8 @@ final class DiskTierTest {
                 CachePolicy.QueryRules.NONE,
                 false,
                 CachePolicy.Bypass.NONE,
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     static DiskTier open(Path folder, PurgeLog purges) {

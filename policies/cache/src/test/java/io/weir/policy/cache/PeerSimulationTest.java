@@ -65,7 +65,8 @@ final class PeerSimulationTest {
             CachePolicy.QueryRules.NONE,
             false,
             CachePolicy.Bypass.NONE,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 
     private static final SimRoute ROUTE = new SimRoute(
             "sim",
@@ -187,7 +188,10 @@ final class PeerSimulationTest {
         private final Lane loop = new Lane(schedule);
         private final CacheStores caches = new CacheStores(() -> schedule.now());
         private final CacheFilter filter = new CacheFilter(
-                POLICY, caches, new RouteKey(ROUTE.name(), List.of(), List.of(), false, false), ResourceAliases.NONE);
+                POLICY,
+                caches,
+                new RouteKey(ROUTE.name(), List.of(), List.of(), false, false, false),
+                ResourceAliases.NONE);
         private final PeerCacheServer door = new PeerCacheServer(caches);
         private int floor;
         private int open;
@@ -388,6 +392,11 @@ final class PeerSimulationTest {
             if (preemptible) {
                 schedule.preempt();
             }
+            return head;
+        }
+
+        @Override
+        public RequestHead current() {
             return head;
         }
 

@@ -12,12 +12,14 @@ public final class GraphqlModule implements PolicyModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(PolicyKind.of(
-                "graphql",
-                GraphqlPolicy.class,
-                "a mapping such as { max-depth: 10 }, {} with the defaults",
-                GraphqlPolicyReader::read,
-                Rule.GUARDS,
-                Rule.ONCE_PER_ROUTE));
+                        "graphql",
+                        GraphqlPolicy.class,
+                        "a mapping such as { max-depth: 10 }, {} with the defaults",
+                        GraphqlPolicyReader::read,
+                        Rule.GUARDS,
+                        Rule.ONCE_PER_ROUTE)
+                // It rejects what it cannot read, so no encoding hides a query from it.
+                .usesNothing());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.weir.policy.grpc;
 
+import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.BoundedWork;
@@ -13,19 +14,21 @@ public final class GrpcModule implements PolicyModule {
     public List<PolicyKind<?>> kinds() {
         return List.of(
                 PolicyKind.of(
-                        "transcode",
-                        GrpcPolicy.Transcode.class,
-                        "a mapping such as { descriptors: \"file:greeter.pb\", services: [demo.Greeter] }",
-                        GrpcPolicyReader::transcode,
-                        Rule.ONCE_PER_ROUTE,
-                        Rule.CALLS_GRPC),
+                                "transcode",
+                                GrpcPolicy.Transcode.class,
+                                "a mapping such as { descriptors: \"file:greeter.pb\", services: [demo.Greeter] }",
+                                GrpcPolicyReader::transcode,
+                                Rule.ONCE_PER_ROUTE,
+                                Rule.CALLS_GRPC)
+                        .uses((policy, uses) -> uses.at(Stage.TRANSCODE).writes(Use.Part.BODY_FORMAT)),
                 PolicyKind.of(
-                        "grpc-web",
-                        GrpcPolicy.Web.class,
-                        "a mapping, {} with the defaults",
-                        GrpcPolicyReader::web,
-                        Rule.ONCE_PER_ROUTE,
-                        Rule.CALLS_GRPC));
+                                "grpc-web",
+                                GrpcPolicy.Web.class,
+                                "a mapping, {} with the defaults",
+                                GrpcPolicyReader::web,
+                                Rule.ONCE_PER_ROUTE,
+                                Rule.CALLS_GRPC)
+                        .uses((policy, uses) -> uses.at(Stage.GRPC_WEB_BODY).writes(Use.Part.BODY_FORMAT)));
     }
 
     @Override

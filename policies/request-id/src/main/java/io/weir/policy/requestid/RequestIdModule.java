@@ -1,5 +1,7 @@
 package io.weir.policy.requestid;
 
+import io.weir.config.model.Step;
+import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.PolicyModule;
@@ -16,7 +18,10 @@ public final class RequestIdModule implements PolicyModule {
                         "a mapping such as { header: X-Correlation-Id, trust: false }",
                         RequestIdReader::read,
                         Rule.ONCE_PER_ROUTE)
-                .checkRoutes(RequestIdReader::checkRoute));
+                .checkRoutes(RequestIdReader::checkRoute)
+                // No filter sees the id as a header. An id that is trusted is the client's.
+                .uses((policy, uses) -> uses.at(Step.Fixed.FORWARD)
+                        .writes(Use.Part.HEADER, policy.trust() ? List.of() : List.of(policy.header()))));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.weir.policy.transform;
 
+import io.weir.config.model.Use;
+import io.weir.config.model.Uses;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.BoundedWork;
@@ -14,14 +16,30 @@ public final class TransformModule implements PolicyModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(PolicyKind.of(
-                "transform",
-                Transform.class,
-                "a mapping such as { request: { accept: [application/xml], to: application/json } }",
-                TransformReader::read,
-                Rule.ONCE_PER_ROUTE,
-                Rule.NEEDS_UPSTREAM,
-                Rule.NOT_WITH_GRPC,
-                Rule.CHANGES_BODIES));
+                        "transform",
+                        Transform.class,
+                        "a mapping such as { request: { accept: [application/xml], to: application/json } }",
+                        TransformReader::read,
+                        Rule.ONCE_PER_ROUTE,
+                        Rule.NEEDS_UPSTREAM,
+                        Rule.NOT_WITH_GRPC,
+                        Rule.CHANGES_BODIES)
+                .uses(TransformModule::declare));
+    }
+
+    private static void declare(Transform policy, Uses uses) {
+        // The backend's format is always accepted too, so the client has a choice.
+        boolean decodes = policy.request()
+                .filter(request -> request.accept().stream().anyMatch(type -> !type.equals(request.to())))
+                .isPresent();
+        for (Stage stage : List.of(Stage.TRANSFORM, Stage.BACKEND_TRANSFORM)) {
+            if (decodes) {
+                uses.at(stage).writes(Use.Part.BODY_FORMAT);
+            } else if (policy.soap().isPresent()
+                    || policy.request().flatMap(Transform.Request::body).isPresent()) {
+                uses.at(stage).writes(Use.Part.BODY);
+            }
+        }
     }
 
     @Override

@@ -41,7 +41,8 @@ final class OpenApiFilter implements Filter {
             exchange.response().addHeader("Allow", match.allow());
             return exchange.deny(ValidationProblems.NO_METHOD);
         }
-        List<Fault> faults = parameters(operation, new RequestValues(head, operation.template(), match.segments()));
+        List<Fault> faults =
+                parameters(operation, new RequestValues(exchange.current(), operation.template(), match.segments()));
         if (!faults.isEmpty()) {
             return exchange.deny(ValidationProblems.BAD_PARAMETERS.withErrors(faults));
         }

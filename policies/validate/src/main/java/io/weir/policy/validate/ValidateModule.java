@@ -16,11 +16,14 @@ public final class ValidateModule implements PolicyModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(PolicyKind.of(
-                "validate",
-                Validation.class,
-                "a mapping such as { schema: \"file:order.schema.json\" }",
-                ValidateReader::read,
-                Rule.GUARDS));
+                        "validate",
+                        Validation.class,
+                        "a mapping such as { schema: \"file:order.schema.json\" }",
+                        ValidateReader::read,
+                        Rule.GUARDS)
+                // It checks the client's side of the contract, and rejects what it cannot read. Later conversions are
+                // intended.
+                .usesNothing());
     }
 
     @Override

@@ -342,7 +342,7 @@ public final class CompiledTemplate {
         private static VariableResolver query(String name) {
             byte[] wanted = name.getBytes(StandardCharsets.UTF_8);
             return exchange -> {
-                RequestHead head = exchange.head();
+                RequestHead head = exchange.current();
                 long range = QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), wanted);
                 return range < 0
                         ? null

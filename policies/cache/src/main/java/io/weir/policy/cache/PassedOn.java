@@ -1,0 +1,88 @@
+package io.weir.policy.cache;
+
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.RequestHead;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * What a route tells its backend about the caller: the headers that earlier policies have set, such as a claim, a tenant from an
+ * authorization server or a client certificate. A response may depend on any of them, so all are part of the key. Immutable.
+ */
+final class PassedOn {
+    /** {@code key.consumer} decides about these. */
+    private static final HeaderName[] OF_CONSUMER =
+            names(List.of("x-consumer-name", "x-consumer-groups", "x-consumer-plan"));
+
+    /** As with {@code X-Forwarded-For}, a response that depends on these must say so. */
+    private static final List<String> OF_CONNECTION = List.of("x-real-ip", "x-original-forwarded-for");
+
+    /** The URL decides these. */
+    private static final List<String> OF_URL = List.of("x-scheme", "x-forwarded-scheme", "x-forwarded-port");
+
+    private static final int DIGEST_BYTES = 16;
+
+    private final List<String> unkeyed;
+    private final HeaderName[] skipped;
+    private final boolean byConsumer;
+    private final boolean byCredential;
+
+    PassedOn(CachePolicy policy) {
+        unkeyed = Stream.concat(policy.ignoredHeaders().stream(), OF_CONNECTION.stream())
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
+        skipped = names(Stream.concat(unkeyed.stream(), OF_URL.stream()).toList());
+        byConsumer = policy.consumer();
+        byCredential = !unkeyed.contains("authorization");
+    }
+
+    private static HeaderName[] names(List<String> names) {
+        return names.stream().map(HeaderName::of).toArray(HeaderName[]::new);
+    }
+
+    /** @param vary lower-case names */
+    boolean leavesOut(List<String> vary) {
+        return !Collections.disjoint(vary, unkeyed);
+    }
+
+    /**
+     * Empty if nothing is passed on. A digest, because the values may be secrets, and keys are stored and shown.
+     *
+     * @param parameters those that policies have set
+     */
+    String digest(FilterContext exchange, RouteKey route, String parameters) {
+        RequestHead head = exchange.current();
+        Identity identity = exchange.identity();
+        String all = parameters;
+        for (int field = 0; field < head.headerCount() && head.isSetByPolicy(field); field++) {
+            if (!isOneOf(skipped, head, field) && (identity == null || !isOneOf(OF_CONSUMER, head, field))) {
+                all += "\n" + head.text(head.nameStart(field), head.valueEnd(field));
+            }
+        }
+        if (byConsumer && identity != null) {
+            // A token that is forwarded has more than the consumer's name.
+            String credential = !byCredential ? null : exchange.request().header(CacheRequest.AUTHORIZATION);
+            all = credential == null ? all : all + "\n\n" + credential;
+            all = route.metadata() ? all + "\n\n" + identity.consumer().metadata() : all;
+        }
+        return all.isEmpty()
+                ? ""
+                : Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(Sha256.of(all), DIGEST_BYTES));
+    }
+
+    private static boolean isOneOf(HeaderName[] names, RequestHead head, int field) {
+        for (HeaderName name : names) {
+            if (name.matches(head.buffer(), head.nameStart(field), head.nameEnd(field))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
