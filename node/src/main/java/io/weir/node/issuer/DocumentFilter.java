@@ -103,6 +103,9 @@ final class DocumentFilter implements Filter {
 
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        if (exchange.head().method() != Method.GET && exchange.head().method() != Method.HEAD) {
+            return onRequest(exchange);
+        }
         note.accept("this is a document of a token endpoint, which the gateway serves itself");
         exchange.response().send(200, "application/json", new byte[0]);
         return Outcome.RESPONDED;

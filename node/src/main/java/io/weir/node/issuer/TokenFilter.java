@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.node.auth.ClientSecrets;
 import io.weir.node.issuer.decide.TokenRequest;
 import io.weir.node.issuer.decide.TokenRequest.Rejection;
+import io.weir.node.state.DryRun;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
@@ -17,7 +18,6 @@ import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /** Issues access tokens for client credentials (RFC 6749 §4.4). */
 final class TokenFilter implements Filter {
@@ -62,13 +62,6 @@ final class TokenFilter implements Filter {
         return collected == Outcome.CONTINUE ? read(exchange) : collected;
     }
 
-    @Override
-    public Outcome explain(FilterContext exchange, Consumer<String> note) {
-        note.accept("the gateway would check the client's secret and issue a token of " + endpoint.issuer());
-        exchange.response().send(200, "application/json", new byte[0]);
-        return Outcome.RESPONDED;
-    }
-
     private Outcome read(FilterContext exchange) {
         TokenRequest request;
         try {
@@ -83,6 +76,12 @@ final class TokenFilter implements Filter {
         if (request.secrets().isEmpty()) {
             exchange.log().denialReason(DenialReason.NO_CREDENTIAL);
             return grant.onInvalid();
+        }
+        DryRun dry = DryRun.of(exchange);
+        if (dry != null) {
+            // Checking it here would allow guesses that no limit counts.
+            dry.note("the gateway would check the client's secret and issue a token of " + endpoint.issuer());
+            return send(exchange, 200, JsonNodeFactory.instance.objectNode());
         }
         return clients.check(exchange, request.clientIds(), request.secrets(), grant);
     }

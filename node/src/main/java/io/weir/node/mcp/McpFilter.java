@@ -130,6 +130,10 @@ final class McpFilter implements Filter {
     /** An explained request has no body. */
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        // Recorded requests have no body, and people leave it out.
+        if (exchange.head().method() != Method.POST || exchange.body().length() != 0) {
+            return onRequest(exchange);
+        }
         String method = Objects.requireNonNullElse(exchange.head().header(METHOD), "");
         String name = method.equals(McpMessage.CALL) ? exchange.head().header(NAME) : null;
         attach(

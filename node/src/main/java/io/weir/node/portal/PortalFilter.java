@@ -3,6 +3,7 @@ package io.weir.node.portal;
 import io.weir.config.model.Credential;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.CsrfRules;
+import io.weir.node.state.DryRun;
 import io.weir.node.support.Failures;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ClientResponse;
@@ -108,8 +109,7 @@ final class PortalFilter implements Filter {
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
         note.accept("the portal responds");
-        exchange.response().send(200, "", new byte[0]);
-        return Outcome.RESPONDED;
+        return onRequest(exchange);
     }
 
     @Override
@@ -171,6 +171,10 @@ final class PortalFilter implements Filter {
         }
         if (exchange.body().length() != 0 && !startsWith(head, CONTENT_TYPE, "application/json")) {
             return exchange.deny(NOT_JSON);
+        }
+        if (DryRun.of(exchange) != null) {
+            exchange.response().send(200, "", new byte[0]);
+            return Outcome.RESPONDED;
         }
         long wait = (isRead(head) ? services.reads : services.changes).take(login.consumer(), exchange.nowNanos());
         if (wait > 0) {

@@ -80,8 +80,9 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** The same, with nodes of another release until they are {@link #update updated}. */
-    public static ProcessCluster startRelease(Path folder, int size, String document, String classPath) {
-        ProcessCluster cluster = new ProcessCluster(folder, size, false);
+    public static ProcessCluster startRelease(
+            Path folder, int size, String document, String classPath, String... settings) {
+        ProcessCluster cluster = new ProcessCluster(folder, size, false, settings);
         IntStream.range(0, size).forEach(node -> cluster.releases.put(node, classPath));
         return start(cluster, document);
     }

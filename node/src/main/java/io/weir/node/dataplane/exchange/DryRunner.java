@@ -85,7 +85,7 @@ public final class DryRunner {
                 document,
                 snapshot.listeners(),
                 (head, match) -> current().route(head, match),
-                Map.of(),
+                snapshot.upstreams(),
                 Map.of()));
         traffic = new LoopExchanges(
                 new LoopContext(

@@ -1,0 +1,1 @@
+- policy: { response: { X-Path: "{request.path}" } }

@@ -1,0 +1,2 @@
+- policy: { any-of: [{ api-key: { header: X-Key } }], forward: { X-Team: "{consumer.metadata.team}" }, failure-limit: "off" }
+- policy: { any-of: [{ api-key: { header: X-Key } }, { anonymous: {} }], failure-limit: "off" }

@@ -1,0 +1,1 @@
+- policy: { key: "header:X-Team", max: 100 }

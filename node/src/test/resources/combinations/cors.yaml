@@ -1,0 +1,1 @@
+- policy: { origins: ["https://app.example.com"] }

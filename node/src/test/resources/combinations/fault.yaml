@@ -1,0 +1,1 @@
+- policy: { delay: 1ms }

@@ -1,0 +1,3 @@
+- policy: { max-depth: 2 }
+  body: { query: "{ a }" }
+  forbidden: { query: "{ a { b { c } } }" }

@@ -1,0 +1,2 @@
+- policy: {}
+  route: { to: grpc }

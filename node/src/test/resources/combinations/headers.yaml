@@ -1,0 +1,2 @@
+- policy: { request: { set: { X-Team: green } } }
+- policy: { request: { set: { X-Route-Key: { from: "file:ROUTE_SECRET" } } } }

@@ -1,0 +1,2 @@
+- policy: {}
+  forwards: false

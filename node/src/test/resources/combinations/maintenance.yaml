@@ -1,0 +1,1 @@
+- policy: { enabled: true, allow: [127.0.0.0/8] }

@@ -1,0 +1,3 @@
+- policy: { plans: [gold] }
+  needs: login
+  forwards: false

@@ -1,0 +1,1 @@
+- policy: { header: X-Correlation-Id, trust: false }

@@ -1,0 +1,1 @@
+- policy: { body: 1MiB }

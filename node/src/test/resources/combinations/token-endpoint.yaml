@@ -1,0 +1,2 @@
+- policy: { issuer: "https://HOST/v1" }
+  forwards: false

@@ -1,0 +1,2 @@
+- policy: { request: { accept: [application/xml], to: application/json } }
+- policy: { request: { body: [{ merge: { seen: true } }] } }

@@ -1,0 +1,2 @@
+- policy: { schema: { type: object, properties: { user: { not: { const: admin } } } } }
+  forbidden: { user: admin }
