@@ -44,10 +44,7 @@ final class ActorRules {
                     .filter(path -> path.stream().map(Class::getName).noneMatch(handled::contains))
                     .forEach(path -> unhandled.add(path.get(path.size() - 1).getName()));
         }
-        assertThat(unhandled)
-                .as("only nodes of release 0.3.0 take part in its two-phase commit")
-                .map(name -> name.substring(name.indexOf('$') + 1))
-                .containsExactly("Abort", "Commit", "Committed", "NotCommitted", "NotStaged", "Staged");
+        assertThat(unhandled).isEmpty();
     }
 
     /** Jackson reads a field of a sealed type by the names in its annotation only. */

@@ -6,7 +6,6 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
-import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.configuration.Stager;
@@ -20,7 +19,6 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Snapshots;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.upgrade.OldAlerts;
-import io.weir.node.upgrade.OldErrorNotes;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.StagingException;
@@ -46,7 +44,8 @@ public final class AlertWiring {
     private static final String STATES = "alerts";
     private static final String NOTES = "error-notes";
 
-    private final OldAlerts states;
+    private final ConditionalEntries states;
+    private final OldAlerts oldStates;
     private final Membership membership;
     private final NodeCalls calls;
     private final Snapshots snapshots;
@@ -72,14 +71,9 @@ public final class AlertWiring {
         this.telemetry = telemetry;
         Path folder = settings.dataDir().resolve("errors");
         ActorSystem<?> system = membership.system();
-        ClusterLog log = ClusterLog.get(system);
-        states = new OldAlerts(
-                folder.resolve("alerts"),
-                calls,
-                ConditionalEntries.start(system, STATES),
-                log::hasPredecessor,
-                log::isPredecessorInCharge);
-        ConditionalEntries notes = new OldErrorNotes(ConditionalEntries.start(system, NOTES), log::hasPredecessor);
+        states = ConditionalEntries.start(system, STATES);
+        oldStates = new OldAlerts(folder.resolve("alerts"), calls);
+        ConditionalEntries notes = ConditionalEntries.start(system, NOTES);
         sender = new AlertSender(
                 outbound,
                 new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
@@ -113,9 +107,9 @@ public final class AlertWiring {
         }
     }
 
-    /** What release 0.3.0 has stored on all core nodes, as entries of the log. */
+    /** What releases up to 0.3.0 have stored on all core nodes, as entries of the log. */
     public CompletionStage<List<Change>> oldEntries() {
-        return states.last().thenCombine(errors.copiedNotes(), (alerts, notes) -> Stream.of(
+        return oldStates.last().thenCombine(errors.copiedNotes(), (alerts, notes) -> Stream.of(
                         Command.of(STATES, alerts), Command.of(NOTES, notes))
                 .flatMap(command -> command.changes().stream())
                 .toList());
@@ -136,11 +130,9 @@ public final class AlertWiring {
         AlertSignals signals =
                 new AlertSignals(usage, spending, errors::limited, health::endpoints, certificates::daysLeft, clock);
         ClusterAlerts alerts = new ClusterAlerts(states, calls, () -> rules(config), signals::read, sender, clock);
-        states.serve(alerts::candidate);
         Runnable rulesChanged = alerts.start();
         snapshots.onActivate(snapshot -> rulesChanged.run());
         telemetry.onClose(alerts::close);
-        telemetry.onClose(states::close);
         membership.afterDraining("errors", () -> errors.handOver()
                 .thenCombine(alerts.handOver(), (missing, done) -> Done.getInstance())
                 .toCompletableFuture()

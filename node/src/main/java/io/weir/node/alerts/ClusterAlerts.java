@@ -44,7 +44,7 @@ public final class ClusterAlerts implements AutoCloseable {
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(12);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Release 0.3.0 adds its states to the reply if their version is higher than the request. */
+    /** The request is ignored. Its type and the name of the topic are what release 0.4.0 expects. */
     private static final NodeCalls.Topic<Long, Reply> ELECT =
             new NodeCalls.Topic<>("alerts-read", Long.class, Reply.class);
 
@@ -112,7 +112,7 @@ public final class ClusterAlerts implements AutoCloseable {
         calls.serve(ELECT, any -> CompletableFuture.completedFuture(new Reply(candidate())));
     }
 
-    Candidate candidate() {
+    private Candidate candidate() {
         Rules live = rules.get();
         return new Candidate(self, leaving ? 0 : live.revision(), live.hasSecrets(), startedMillis, Map.copyOf(values));
     }

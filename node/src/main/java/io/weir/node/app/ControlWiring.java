@@ -142,7 +142,9 @@ final class ControlWiring {
         this.sealing = sealing;
         this.calls = calls;
         limits = ClusterLimits.start(
-                system, InstantSource.system(), () -> new OldQuotas(system, InstantSource.system()));
+                system,
+                InstantSource.system(),
+                () -> OldQuotas.carryOver(ClusterLog.get(system), System.currentTimeMillis()));
 
         snapshots.onRemoval(telemetry::retain);
 

@@ -74,13 +74,6 @@ public final class BackupResource implements AdminExtension {
     }
 
     private void requireAvailable() {
-        if (backups.hasPredecessor()) {
-            throw AdminException.of(
-                    503,
-                    "not-replicated",
-                    "The cluster is being updated",
-                    "Backup and restore work when no node runs release 0.3.0.");
-        }
         if (!calls.isCore()) {
             throw AdminException.of(
                     409,

@@ -10,9 +10,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Reads and restores the entries of the replicated log, by set and id, and its tables. Thread-safe, never blocks. */
 public interface BackupService {
-    /** Whether a member runs release 0.3.0, so that there is no log yet. */
-    boolean hasPredecessor();
-
     CompletionStage<List<String>> tableNames();
 
     CompletionStage<TablePage> read(String table, byte[] from);

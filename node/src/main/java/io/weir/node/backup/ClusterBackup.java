@@ -72,11 +72,6 @@ public final class ClusterBackup implements BackupService {
     }
 
     @Override
-    public boolean hasPredecessor() {
-        return log.hasPredecessor();
-    }
-
-    @Override
     public CompletionStage<Map<String, Map<String, String>>> read() {
         return log.readAll().thenApplyAsync(this::saved, blocking);
     }

@@ -173,7 +173,7 @@ public final class ClusterCalls implements NodeCalls {
                 .orElseGet(() -> failed(node + " cannot be called"));
     }
 
-    /** As {@link #call}, for a message that nodes of release 0.3.0 expect at an actor of its own. */
+    /** As {@link #call}, for a message that has an actor of its own. */
     public <M, R> CompletionStage<R> ask(
             String node, String actorName, Function<ActorRef<R>, M> request, Duration timeout) {
         return this.<M>actor(node, actorName)

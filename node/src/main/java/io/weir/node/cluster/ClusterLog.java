@@ -76,7 +76,6 @@ public final class ClusterLog implements Extension {
     private volatile int covered = NEVER;
 
     private volatile boolean admitted;
-    private volatile Optional<Predecessor> predecessor = Optional.empty();
     private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
     private boolean connected;
     private int attempt;
@@ -134,15 +133,7 @@ public final class ClusterLog implements Extension {
      * hold. After a {@link NotReplicatedException} it may take effect all the same.
      */
     public CompletionStage<Optional<Position>> write(Command command, Duration timeout) {
-        return predecessor
-                .flatMap(old -> old.write(command, false))
-                .map(done -> done.thenApply(result -> {
-                    if (!result.stored()) {
-                        throw new NotReplicatedException("the change", "it was not stored");
-                    }
-                    return Optional.of(position());
-                }))
-                .orElseGet(() -> withMajority(() -> propose(command, timeout)));
+        return withMajority(() -> propose(command, timeout));
     }
 
     private CompletableFuture<Optional<Position>> propose(Command command, Duration timeout) {
@@ -157,7 +148,7 @@ public final class ClusterLog implements Extension {
                         .thenCompose(open -> client.claim(command, timeout));
     }
 
-    /** As {@link #write}, for a command with rows. Release 0.3.0 has no tables, so it waits for the log. */
+    /** As {@link #write}, for a command with rows. */
     public CompletionStage<Optional<LogClient.Written>> writeRows(Command command, Duration timeout) {
         return withMajority(() -> whenWritable(command, timeout));
     }
@@ -211,18 +202,15 @@ public final class ClusterLog implements Extension {
 
     /** Does not wait, and may be lost. */
     public void publish(Command command) {
-        if (!command.changes().isEmpty()
-                && predecessor.flatMap(old -> old.write(command, false)).isEmpty()) {
+        if (!command.changes().isEmpty()) {
             propose(command, PATIENCE);
         }
     }
 
     /** Writes a command without conditions, and reports the nodes that have applied it. Never fails. */
     public CompletionStage<ReplicationResult> writeAndReport(Command command) {
-        return predecessor
-                .flatMap(old -> old.write(command, true))
-                .orElseGet(() -> withMajority(() -> propose(command, TIMEOUT))
-                        .thenCompose(position -> report(position.orElseThrow())))
+        return withMajority(() -> propose(command, TIMEOUT))
+                .thenCompose(position -> report(position.orElseThrow()))
                 .exceptionally(failure -> new ReplicationResult(List.of(), List.of(), false));
     }
 
@@ -252,7 +240,7 @@ public final class ClusterLog implements Extension {
 
     /** The entries of a set, with all that was acknowledged before this call. */
     public CompletionStage<Map<String, String>> read(String set, Duration timeout) {
-        return inCharge().map(old -> old.read(set)).orElseGet(() -> withMajority(() -> client.read(set, timeout)));
+        return withMajority(() -> client.read(set, timeout));
     }
 
     /**
@@ -279,7 +267,7 @@ public final class ClusterLog implements Extension {
 
     /** Completes when the listeners have all that was acknowledged before this call. */
     public CompletionStage<Void> catchUp(Duration timeout) {
-        return inCharge().map(Predecessor::whenCaughtUp).orElseGet(() -> withMajority(() -> client.catchUp(timeout)));
+        return withMajority(() -> client.catchUp(timeout));
     }
 
     /** Completes when the listeners have all changes up to that position. */
@@ -306,8 +294,7 @@ public final class ClusterLog implements Extension {
 
     /** Whether this node has all that was acknowledged before it last started, was paused or was isolated. */
     public boolean caughtUp() {
-        return covered == absences.get()
-                || predecessor.filter(Predecessor::caughtUp).isPresent();
+        return covered == absences.get();
     }
 
     /** Completes when this node has caught up for the first time. A core node is a voter by then. */
@@ -323,7 +310,6 @@ public final class ClusterLog implements Extension {
     /** This node may have missed changes, and has not caught up until it has asked the leader again. */
     public void wasAway() {
         absences.incrementAndGet();
-        predecessor.ifPresent(Predecessor::wasAway);
         actor.tell(() -> {
             connected = false;
             connect();
@@ -332,36 +318,7 @@ public final class ClusterLog implements Extension {
 
     /** Equal on nodes with equal copies. */
     long digest() {
-        return inCharge().map(Predecessor::digest).orElseGet(() -> position().digest());
-    }
-
-    /** Whether a member of release 0.3.0 keeps the cluster from using a log. */
-    public boolean hasPredecessor() {
-        return predecessor.isPresent() && !position().history().exists();
-    }
-
-    /** As {@link #hasPredecessor}, but false as soon as the move to the log has begun. */
-    public boolean isPredecessorInCharge() {
-        return inCharge().isPresent();
-    }
-
-    public void setPredecessor(Predecessor old) {
-        predecessor = Optional.of(old);
-        old.whenCaughtUp().thenRun(() -> first.complete(null));
-    }
-
-    /** The stores of release 0.3.0, which can be read until this node has caught up with the log. */
-    public Optional<Predecessor> predecessor() {
-        return predecessor;
-    }
-
-    private Optional<Predecessor> inCharge() {
-        return predecessor.filter(Predecessor::isInCharge);
-    }
-
-    /** See {@link LogClient#preload}. */
-    public CompletionStage<Void> preload(String set, Map<String, String> texts) {
-        return client.preload(set, texts);
+        return position().digest();
     }
 
     /** Call before anything is written. */
@@ -419,7 +376,6 @@ public final class ClusterLog implements Extension {
                         confirm(ofAttempt, ofAbsences);
                     } else if (attempt == ofAttempt) {
                         covered = ofAbsences;
-                        predecessor = Optional.empty();
                         first.complete(null);
                     }
                 }));
@@ -437,7 +393,7 @@ public final class ClusterLog implements Extension {
         public Optional<String> otherServer() {
             Members members = Members.of(system);
             List<String> others = members.active().stream()
-                    .filter(member -> !members.isCore() && Members.isCore(member) && member.hasRole(Members.LOG_ROLE))
+                    .filter(member -> !members.isCore() && Members.isCore(member))
                     .map(core -> core.address().toString())
                     .filter(core -> !Home.get(system).is(core))
                     .toList();

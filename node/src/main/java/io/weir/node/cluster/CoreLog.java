@@ -221,11 +221,9 @@ public final class CoreLog implements Extension {
                     .anyMatch(edge -> contacts.contains(edge.address().toString()));
         }
 
-        /** Nodes of release 0.3.0 have no log. */
         @Override
         public Map<Long, String> members() {
             return Members.of(system).cores().stream()
-                    .filter(core -> core.hasRole(Members.LOG_ROLE))
                     .collect(Collectors.toMap(core -> core.uniqueAddress().longUid(), core -> core.address()
                             .toString()));
         }

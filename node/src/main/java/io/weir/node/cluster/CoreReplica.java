@@ -1,6 +1,5 @@
 package io.weir.node.cluster;
 
-import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.cluster.ddata.DeltaReplicatedData;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
@@ -35,14 +33,9 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
                     case MAJORITY -> new Replicator.WriteMajority(timeout);
                     case ALL -> new Replicator.WriteAll(timeout);
                 };
-        // Pekko also sends the deltas of all keys in one message, which many writes at once make too large. A value
-        // that all
-        // nodes write to their disks needs none.
-        boolean whole = quorum == Quorum.ALL && key.id().startsWith(ControlPlaneConfig.DURABLE_PREFIX);
-        UnaryOperator<D> modify = whole ? value -> withoutDelta(change.apply(value)) : change;
         CompletionStage<Replicator.UpdateResponse<D>> response = AskPattern.ask(
                 replicator(),
-                replyTo -> new Replicator.Update<>(key, initial, consistency, replyTo, modify),
+                replyTo -> new Replicator.Update<>(key, initial, consistency, replyTo, change),
                 ASK_TIMEOUT,
                 system.scheduler());
         return response.thenApply(it -> it instanceof Replicator.UpdateSuccess<D>
@@ -81,11 +74,6 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
     /** The replicator counts members, and most of those may be a minority of the voters. */
     private boolean lacksMajority(Quorum quorum) {
         return quorum == Quorum.MAJORITY && Members.of(system).isIsolated();
-    }
-
-    @SuppressWarnings("unchecked") // the type stays the same
-    private static <D extends ReplicatedData> D withoutDelta(D value) {
-        return value instanceof DeltaReplicatedData data ? (D) data.resetDelta() : value;
     }
 
     private ActorRef<Replicator.Command> replicator() {

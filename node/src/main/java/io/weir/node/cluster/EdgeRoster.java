@@ -5,6 +5,7 @@ import io.weir.node.cluster.decide.RosterState.Entry;
 import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.EdgeMessage;
+import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,7 @@ import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.util.Version;
+import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Runs the {@link RosterState} of a core node, with its entries in distributed data. Confined to one actor. */
@@ -55,7 +57,10 @@ public final class EdgeRoster implements Extension {
     private final long uid;
 
     private final RosterState state;
-    private Map<String, String> texts = Map.of();
+    /** Null until the entries have been read. */
+    private @Nullable Map<String, String> texts;
+
+    private boolean loading;
     private volatile Set<Address> own = Set.of();
     private volatile LongSupplier revision = () -> 0;
 
@@ -74,18 +79,41 @@ public final class EdgeRoster implements Extension {
         ReplicaServer.start(system);
         SystemActors.receive(system, WIRE, actor, roster::onMessage);
         roster.replica.subscribe(KEY, all -> actor.tell(roster::reload));
-        Members.onChange(system, () -> actor.tell(() -> roster.state.setCores(roster.cores(), System.nanoTime())));
+        Members.onChange(
+                system,
+                () -> actor.tell(() -> {
+                    roster.state.setCores(roster.cores(), System.nanoTime());
+                    roster.load();
+                }));
+    }
+
+    /** Gossip brings the entries seconds after the join, and never shows that there are none. */
+    private void load() {
+        if (texts != null || loading || !Members.of(system).isUp()) {
+            return;
+        }
+        loading = true;
+        replica.read(KEY, Quorum.MAJORITY, WRITE_TIMEOUT)
+                .whenComplete((found, failure) -> actor.tell(() -> {
+                    if (found == null || found.outcome() != Outcome.CONFIRMED) {
+                        SystemActors.later(system, actor, WRITE_TIMEOUT, () -> {
+                            loading = false;
+                            load();
+                        });
+                    } else if (texts == null) {
+                        hold(found.value().map(LWWMap::getEntries).orElse(Map.of()));
+                    }
+                }));
     }
 
     private void onMessage(EdgeMessage message) {
-        if (message instanceof EdgeMessage.Heartbeat beat
-                && !beat.edge().roles().contains(Members.LOG_ROLE)
-                && ClusterLog.get(system).position().history().exists()) {
+        if (message instanceof EdgeMessage.Heartbeat beat && !Release.V0_4_0.isReachedBy(member(beat.edge()))) {
             new Effects()
                     .send(
                             beat.edge().address(),
                             new EdgeMessage.Rejected(
-                                    system.address().toString(), "the cluster has been updated; update this node too"));
+                                    system.address().toString(),
+                                    "it runs release 0.3.0 (expected 0.4.0 or newer); update it"));
         } else {
             state.onMessage(message, System.nanoTime());
         }

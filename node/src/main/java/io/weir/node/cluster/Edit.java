@@ -3,11 +3,8 @@ package io.weir.node.cluster;
 import io.weir.node.internals.pekko.PrivateValues;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWRegister;
-import org.apache.pekko.cluster.ddata.ORSet;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 
@@ -16,17 +13,14 @@ import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
  * that is not among them for a removed node, and after some minutes discard what it writes. Pure.
  *
  * @param added a value of the same type with only what is new
- * @param removed elements of a set, or keys of a map with the timestamps of the removed entries
+ * @param removed keys of a map with the timestamps of the removed entries
  */
-@SuppressWarnings("unchecked") // elements and keys are strings
+@SuppressWarnings("unchecked") // keys are strings
 record Edit(ReplicatedData added, Map<String, Long> removed) {
 
     static Edit between(ReplicatedData before, ReplicatedData after, SelfUniqueAddress self) {
         if (after instanceof LWWMap<?, ?>) {
             return ofMaps(registers(before), registers(after), self);
-        }
-        if (after instanceof ORSet<?>) {
-            return ofSets(((ORSet<String>) before).getElements(), ((ORSet<String>) after).getElements(), self);
         }
         if (after instanceof LWWRegister<?>) {
             return new Edit(after, Map.of());
@@ -52,37 +46,15 @@ record Edit(ReplicatedData added, Map<String, Long> removed) {
         return new Edit(added, removed);
     }
 
-    private static Edit ofSets(Set<String> before, Set<String> after, SelfUniqueAddress self) {
-        ORSet<String> added = ORSet.create();
-        for (String element : after) {
-            added = before.contains(element) ? added : added.add(self, element);
-        }
-        return new Edit(
-                added,
-                before.stream()
-                        .filter(element -> !after.contains(element))
-                        .collect(Collectors.toMap(element -> element, element -> 0L)));
-    }
-
     /** The value to apply this to if there is none yet. */
     ReplicatedData initial() {
-        return added instanceof LWWMap<?, ?> ? LWWMap.create() : added instanceof ORSet<?> ? ORSet.create() : added;
+        return added instanceof LWWMap<?, ?> ? LWWMap.create() : added;
     }
 
     /** Entries keep their timestamps, so an edit that arrives late does not undo a newer one. */
     ReplicatedData applyTo(ReplicatedData current, SelfUniqueAddress self) {
         if (current instanceof LWWMap<?, ?>) {
             return applyToMap((LWWMap<String, Object>) current, self);
-        }
-        if (current instanceof ORSet<?>) {
-            ORSet<String> set = (ORSet<String>) current;
-            for (String element : removed.keySet()) {
-                set = set.remove(self, element);
-            }
-            for (String element : ((ORSet<String>) added).getElements()) {
-                set = set.add(self, element);
-            }
-            return set;
         }
         return ((LWWRegister<Object>) current).merge((LWWRegister<Object>) added);
     }

@@ -51,7 +51,6 @@ final class LogNetwork implements Network {
         return self;
     }
 
-    /** As plain bytes, which a node of an earlier release drops in silence. */
     @Override
     public void send(String address, Frame frame) {
         if (address.equals(self)) {

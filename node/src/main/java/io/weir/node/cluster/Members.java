@@ -50,12 +50,6 @@ public final class Members {
 
     public static final String ZONE_ROLE = "zone:";
 
-    /** The member applies a replicated value on request. Core nodes of release 0.3.0 lack it, and apply each one when it arrives. */
-    public static final String REFRESH_ROLE = "refreshes";
-
-    /** The member takes part in the replicated log. Those of release 0.3.0 do not. */
-    public static final String LOG_ROLE = "log";
-
     /** The member has {@code weir.kubernetes.enabled}. */
     public static final String KUBERNETES_ROLE = "kubernetes";
 
@@ -81,9 +75,11 @@ public final class Members {
     private final Set<String> ended;
     /** Their incarnations; empty if they are not known. */
     private final List<Long> voters;
+    /** False on a core node until it has read the list of the edge nodes. */
+    private final boolean knowsEdges;
 
     Members(Member self, Collection<Member> members, Set<Member> unreachable, @Nullable Address leader) {
-        this(self, members, unreachable, leader, Set.of(), List.of());
+        this(self, members, unreachable, leader, Set.of(), List.of(), true);
     }
 
     private Members(
@@ -92,7 +88,9 @@ public final class Members {
             Set<Member> unreachable,
             @Nullable Address leader,
             Set<String> ended,
-            List<Long> voters) {
+            List<Long> voters,
+            boolean knowsEdges) {
+        this.knowsEdges = knowsEdges;
         this.ended = ended;
         this.voters = voters;
         this.self = self;
@@ -303,6 +301,17 @@ public final class Members {
         return !cores.isEmpty() && !seesMajority() && !winsTie;
     }
 
+    /**
+     * Whether all members, core and edge, reachable or not, run this release or a later one. Check it before each use of a log command,
+     * key or message that the release has added. It is false until this node has joined and knows the edge nodes.
+     *
+     * <p>A stopped node is no member. So the result is true while the last old node is stopped, and false again if that node returns
+     * without the update.
+     */
+    public boolean allAtLeast(Release release) {
+        return knowsEdges && !members.isEmpty() && members.stream().allMatch(release::isReachedBy);
+    }
+
     /** The member's {@code weir.node.name}. */
     public static Optional<String> configuredName(Member member) {
         return roleValue(member, NAME_ROLE);
@@ -420,8 +429,11 @@ public final class Members {
                     || last.state.unreachable() != state.unreachable()
                     || last.state.leader() != state.leader()) {
                 Members view = build(state, more);
+                boolean knowsEdges = more.roster() != null || more.homeView() != null;
                 last = new Built(
-                        state, more, new Members(view.self, view.members, view.unreachable, view.leader, gone, voting));
+                        state,
+                        more,
+                        new Members(view.self, view.members, view.unreachable, view.leader, gone, voting, knowsEdges));
                 built = last;
             }
             return last.view;

@@ -15,8 +15,8 @@ import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 
 /**
- * Reads, updates and subscribes to one distributed data key. Edge nodes can change an {@code LWWMap} with strings as keys, an
- * {@code ORSet} of strings and an {@code LWWRegister}. Thread-safe, never blocks.
+ * Reads, updates and subscribes to one distributed data key. Edge nodes can change an {@code LWWMap} with strings as keys, and an
+ * {@code LWWRegister}. Thread-safe, never blocks.
  */
 public final class ReplicatedValue<D extends ReplicatedData> {
     /** The longest time between two notifications of subscribers. */
@@ -52,9 +52,7 @@ public final class ReplicatedValue<D extends ReplicatedData> {
             CompletionStage<WriteQuorum> all = CompletableFuture.completedFuture(cores);
             Members members = Members.of(system);
             for (Member member : members.expected()) {
-                if (!Members.isCore(member)
-                        || member.hasRole(Members.REFRESH_ROLE)
-                                && members.active().contains(member)) {
+                if (!Members.isCore(member) || members.active().contains(member)) {
                     all = all.thenCombine(
                             EdgeReplica.refresh(system, member, key, QUORUM_TIMEOUT),
                             (others, found) -> found.outcome() == Outcome.CONFIRMED ? others : WriteQuorum.MAJORITY);
@@ -130,11 +128,6 @@ public final class ReplicatedValue<D extends ReplicatedData> {
     /** Which nodes confirmed a write (on disk, if durable). The rest receive it by gossip in about a second. */
     public enum WriteQuorum {
         EVERY_NODE,
-        MAJORITY;
-
-        /** The weaker of the two. */
-        public WriteQuorum and(WriteQuorum other) {
-            return this == EVERY_NODE ? other : this;
-        }
+        MAJORITY
     }
 }

@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.apache.pekko.cluster.Member;
 
 /**
- * Finds one actor on each member. Core nodes find each other through the receptionist, as nodes of release 0.3.0 do. It does not
+ * Finds one actor on each member. Core nodes find each other through the receptionist. It does not
  * reach edge nodes, so the actor also has a name. An actor that is found by name may not have started yet.
  */
 public final class Services {

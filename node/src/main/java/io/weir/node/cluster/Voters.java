@@ -60,8 +60,7 @@ public final class Voters implements Extension {
 
     /** By name, as the leader sees them, or else another voter. Asks the core nodes, and never fails. */
     CompletionStage<List<ClusterReport.Voter>> report() {
-        return calls.filter(any -> !ClusterLog.get(system).hasPredecessor())
-                .map(nodes -> nodes.gather(nodes.cores(), core -> nodes.call(core, VIEW, true, TIMEOUT))
+        return calls.map(nodes -> nodes.gather(nodes.cores(), core -> nodes.call(core, VIEW, true, TIMEOUT))
                         .thenApply(replies -> merge(replies.byNode())))
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }

@@ -7,7 +7,6 @@ import io.weir.node.admin.ConfigService.Origin;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.NodeCalls;
-import io.weir.node.cluster.Predecessor;
 import io.weir.node.configuration.ConfigFollower.Verdict;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
@@ -80,9 +79,6 @@ final class ConfigProposer {
     }
 
     CompletionStage<Outcome> put(Proposal proposal) {
-        if (log.hasPredecessor()) {
-            return unavailable(Predecessor.NO_CHANGES);
-        }
         return CompletableFuture.supplyAsync(() -> new Round(proposal), blocking)
                 .thenCompose(this::enqueue);
     }

@@ -65,8 +65,6 @@ public final class ConsumerStore {
 
     /** What it needs of the replicated log. */
     public interface Log {
-        boolean hasPredecessor();
-
         CompletionStage<Void> catchUp(Duration timeout);
 
         CompletionStage<Optional<Position>> write(Command command, Duration timeout);
@@ -76,11 +74,6 @@ public final class ConsumerStore {
 
         static Log of(ClusterLog log) {
             return new Log() {
-                @Override
-                public boolean hasPredecessor() {
-                    return log.hasPredecessor();
-                }
-
                 @Override
                 public CompletionStage<Void> catchUp(Duration timeout) {
                     return log.catchUp(timeout);
@@ -236,13 +229,6 @@ public final class ConsumerStore {
      * @param edit runs again if another node was first. If it throws, it must have changed nothing
      */
     public <T> CompletionStage<Changed<T>> change(int weight, Function<ConsumerEdits, T> edit) {
-        if (log.hasPredecessor()) {
-            throw AdminException.of(
-                    503,
-                    "not-replicated",
-                    "The cluster is being updated",
-                    "Consumers can be stored when no node runs release 0.3.0.");
-        }
         Waiting<T> waiting = new Waiting<>(edit, weight, new CompletableFuture<>());
         synchronized (this) {
             queue.add(waiting);

@@ -63,9 +63,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final AtomicInteger owned = new AtomicInteger();
     private final ActorRef<Object> agent;
 
-    private ClusterLimits(ActorSystem<?> system, InstantSource clock, Supplier<FormerQuotas> former) {
+    private ClusterLimits(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         this.system = system;
-        this.startQuotas = () -> new ClusterQuotas(system, clock, former.get());
+        this.startQuotas = () -> new ClusterQuotas(system, clock, former);
         this.nodeLeases = new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, this::wakeAgent);
         this.waiting = new LeaseWaitQueue(nodeLeases);
         // The agent and the entities refer to each other.
@@ -81,11 +81,11 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
     public static ClusterLimits start(ActorSystem<?> system) {
-        return start(system, InstantSource.system(), () -> FormerQuotas.NONE);
+        return start(system, InstantSource.system(), FormerQuotas.NONE);
     }
 
     /** @param clock determines the periods of quotas */
-    public static ClusterLimits start(ActorSystem<?> system, InstantSource clock, Supplier<FormerQuotas> former) {
+    public static ClusterLimits start(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         ClusterLimits limits = new ClusterLimits(system, clock, former);
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {

@@ -167,16 +167,6 @@ public final class LogClient {
         return onLoop(done -> done.complete(copy.all().toList()));
     }
 
-    /** Fills the copy from another source, for as long as no log has. An empty text removes its entry. */
-    public CompletableFuture<Void> preload(String set, Map<String, String> texts) {
-        return onLoop(done -> {
-            if (!position.history().exists()) {
-                apply(Command.of(set, texts).changes());
-            }
-            done.complete(null);
-        });
-    }
-
     /**
      * Commands of one node take effect in their order, and at most once. Completes when a majority has the command on disk: with a
      * position that includes it, or empty if a condition did not hold.

@@ -237,7 +237,7 @@ final class Contacts {
         }
     }
 
-    /** Beside a node of release 0.3.0, a node is what the default of that release would have made it. */
+    /** A seed of release 0.3.0 or older gives no role. This node then joins it instead of waiting, so that {@link ReleaseGuard} names the cause. */
     private void checkRelease(String seed) {
         CompletableFuture<Verdict> awaited = verdict;
         wire.isOldCore(seed).thenAccept(old -> {

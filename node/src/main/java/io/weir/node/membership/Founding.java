@@ -1,6 +1,5 @@
 package io.weir.node.membership;
 
-import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
@@ -18,10 +17,7 @@ public final class Founding {
         CoreLog log = CoreLog.get(system);
         AtomicBoolean asked = new AtomicBoolean();
         log.onChange(status -> {
-            if (!log.knowsCluster()
-                    && !ClusterLog.get(system).hasPredecessor()
-                    && isFounder(status, Members.of(system))
-                    && !asked.getAndSet(true)) {
+            if (!log.knowsCluster() && isFounder(status, Members.of(system)) && !asked.getAndSet(true)) {
                 log.found(List.of());
             }
         });
@@ -29,8 +25,7 @@ public final class Founding {
 
     private static boolean isFounder(LogStatus status, Members members) {
         return members.isUp()
-                && members.all().stream()
-                        .allMatch(member -> member.hasRole(Members.LOG_ROLE) && !DurableDataAge.hasData(member))
+                && members.all().stream().noneMatch(DurableDataAge::hasData)
                 && members.leads()
                 && members.cores().stream()
                         .allMatch(core -> members.isSelf(core)

@@ -199,7 +199,7 @@ final class LogJoin {
     /** The members of another cluster that has the voters on its side, while this node has not. */
     private List<Peer> rivals(LogStatus status, Members members) {
         boolean weak = members.isIsolated() || !status.votes();
-        if (!weak || !members.all().stream().allMatch(member -> member.hasRole(Members.LOG_ROLE))) {
+        if (!weak) {
             return List.of();
         }
         return (status.hasLog() ? status.fellows() : status.alive())

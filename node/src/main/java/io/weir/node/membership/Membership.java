@@ -16,6 +16,7 @@ import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Release;
 import io.weir.node.internals.pekko.PekkoInternals;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.plugins.Plugins;
@@ -38,7 +39,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -66,11 +66,6 @@ public final class Membership {
     private static final Duration EDGE_STOP_AFTER = Duration.ofSeconds(5);
 
     private static final Duration CORE_STOP_AFTER = Duration.ofSeconds(3);
-
-    /** The roles that show other nodes which messages this one reads. */
-    public static final List<String> CAPABILITIES = Stream.concat(
-                    ReleaseGuard.ROLES.stream(), Stream.of(Members.REFRESH_ROLE, Members.LOG_ROLE))
-            .toList();
 
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
@@ -161,7 +156,7 @@ public final class Membership {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(Members.ZONE_ROLE + settings.zone());
-        roles.addAll(CAPABILITIES);
+        roles.addAll(Release.ownRoles());
         roles.addAll(Plugins.roles());
         if (settings.kubernetes().isPresent()) {
             roles.add(Members.KUBERNETES_ROLE);

@@ -202,11 +202,9 @@ final class RoleKeeper {
         return verdicts;
     }
 
-    /** The state of release 0.3.0 is still in its own stores, and moving it needs a majority of the seeds as core nodes. */
+    /** The state of release 0.3.0 or older is still in its own stores, and moving it needs a majority of the seeds as core nodes. */
     private boolean isBeforeLog(Members members) {
-        return !CoreLog.get(system).knowsCluster()
-                && members.all().stream()
-                        .anyMatch(member -> !member.hasRole(Members.LOG_ROLE) || DurableDataAge.hasData(member));
+        return !CoreLog.get(system).knowsCluster() && members.all().stream().anyMatch(DurableDataAge::hasData);
     }
 
     private boolean decides(Members members) {

@@ -34,7 +34,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -97,9 +96,7 @@ public final class ClusterQuotas {
 
     public CompletionStage<LimitView.Quota> view(Policy.RateLimit policy, byte[] bytes) {
         QuotaKey key = Period.at(policy, clock.instant()).key(bytes, 0, bytes.length);
-        CompletionStage<Long> lost = former.isInCharge()
-                ? CompletableFuture.completedFuture(0L)
-                : grants().thenApply(grants -> grants.lost(key.account(), reachable()));
+        CompletionStage<Long> lost = grants().thenApply(grants -> grants.lost(key.account(), reachable()));
         return lost.thenCompose(reserved -> count(key)
                 .thenApply(spent -> new LimitView.Quota(
                         key.account().limit,
@@ -110,16 +107,11 @@ public final class ClusterQuotas {
     }
 
     private CompletionStage<Long> count(QuotaKey key) {
-        return former.isInCharge()
-                ? former.count(key, false)
-                : counts(List.of(key)).thenApply(counts -> counts.get(0));
+        return counts(List.of(key)).thenApply(counts -> counts.get(0));
     }
 
     public CompletionStage<?> reset(Policy.RateLimit policy, byte[] bytes) {
         QuotaKey key = Period.at(policy, clock.instant()).key(bytes, 0, bytes.length);
-        if (former.isInCharge()) {
-            return former.count(key, true);
-        }
         Rows removal = Rows.of(key.account().table, Rows.Op.PUT, List.of(new Row(QuotaRows.key(key.id()), Row.NONE)));
         Command command = new Command(List.of(), List.of(QuotaRows.reset()), List.of(removal));
         return carryOver()
@@ -296,7 +288,7 @@ public final class ClusterQuotas {
                 period = Period.at(policy, now);
                 if (before != null && before.account.endMillis == period.account.endMillis) {
                     period = new Period(before.account, period.prefix, period.sinceMillis); // the clock was set back
-                } else if (!former.isInCharge()) {
+                } else {
                     log.dropExpired(now);
                 }
                 current = period;
@@ -328,16 +320,8 @@ public final class ClusterQuotas {
             byte[] copy = Arrays.copyOfRange(bytes, start, end);
             actor.tell(() -> {
                 QuotaKey key = begin().key(copy, 0, copy.length);
-                LongConsumer callback = result -> reply(key.account(), result, loop, waiter);
-                Runnable own = () -> {
-                    ledger.await(key, callback, local(), System.nanoTime());
-                    wake();
-                };
-                if (former.isInCharge()) {
-                    former.await(key, callback, () -> actor.tell(own));
-                } else {
-                    own.run();
-                }
+                ledger.await(key, result -> reply(key.account(), result, loop, waiter), local(), System.nanoTime());
+                wake();
             });
         }
 
@@ -355,13 +339,10 @@ public final class ClusterQuotas {
         @Override
         public void charge(byte[] bytes, long tokens) {
             Period period = current(clock.millis());
-            if (period != null && carriedOver) {
+            if (period != null) {
                 charge(period.key(bytes, 0, bytes.length), tokens);
             } else {
-                actor.tell(() -> {
-                    QuotaKey key = begin().key(bytes, 0, bytes.length);
-                    former.charge(key, tokens, () -> charge(key, tokens));
-                });
+                actor.tell(() -> charge(begin().key(bytes, 0, bytes.length), tokens));
             }
         }
 

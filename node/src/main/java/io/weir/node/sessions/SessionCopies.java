@@ -3,7 +3,6 @@ package io.weir.node.sessions;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
-import io.weir.node.support.Failures;
 import io.weir.protocol.cluster.SessionMessage.Session;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +157,7 @@ final class SessionCopies {
                 .toList();
         Queue<Reply> replies = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> enough = new CompletableFuture<>();
-        calls.gather(reachable, core -> ask(core, request).thenApply(reply -> {
+        calls.gather(reachable, core -> calls.call(core, FIND, request, TIMEOUT).thenApply(reply -> {
                     replies.add(reply);
                     if (replies.size() * 2 > cores.size()) {
                         if (newest(replies).isPresent()) {
@@ -179,19 +177,6 @@ final class SessionCopies {
                     ? CompletableFuture.completedFuture(found)
                     : CompletableFuture.failedFuture(new IOException("no majority of the core nodes has replied"));
         });
-    }
-
-    /** A node of release 0.3.0 rejects the call. Owners get its copies when they start. */
-    private CompletionStage<Reply> ask(String core, Request request) {
-        return calls.call(core, FIND, request, TIMEOUT)
-                .exceptionallyCompose(
-                        failure -> Failures.unwrap(failure) instanceof TimeoutException || !isReachable(core)
-                                ? CompletableFuture.failedFuture(failure)
-                                : CompletableFuture.completedFuture(new Reply(null)));
-    }
-
-    private boolean isReachable(String name) {
-        return calls.nodes().stream().anyMatch(node -> node.name().equals(name) && node.reachable());
     }
 
     private static Optional<String> newest(Queue<Reply> replies) {

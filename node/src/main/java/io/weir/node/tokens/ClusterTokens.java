@@ -234,7 +234,7 @@ public final class ClusterTokens implements AdminTokens {
         /**
          * The stored form. Older nodes ignore these entries because the second part is not a role.
          *
-         * @param edge the member id of a node that starts as an edge node; release 0.3.0 expects none from a core node
+         * @param edge the member id of a node that starts as an edge node; empty for a core node
          * @param digest SHA-256 of the token
          */
         static String text(String edge, byte[] digest, byte[] salt, Instant created, Instant now) {

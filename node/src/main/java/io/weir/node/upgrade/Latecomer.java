@@ -5,7 +5,6 @@ import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Position;
-import io.weir.node.upgrade.decide.QuotaSheet;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -22,37 +22,22 @@ import org.apache.pekko.cluster.ddata.DistributedData;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
-import org.apache.pekko.cluster.ddata.LWWRegister;
 import org.apache.pekko.cluster.ddata.LWWRegisterKey;
 import org.apache.pekko.cluster.ddata.ORSet;
 import org.apache.pekko.cluster.ddata.ORSetKey;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 
-/** Where release 0.3.0 keeps the sets of the log in distributed data. */
+/** Reads the sets of the log from the durable keys of distributed data, where releases up to 0.3.0 have stored them. */
 final class OldKeys {
-    /** The sets that are spread over maps, with the number of those. */
-    static final Map<String, Integer> SHARDS = Map.ofEntries(
-            Map.entry("revocations", 1024),
-            Map.entry("purges", 64),
-            Map.entry("dns", 32),
-            Map.entry("registrations", 16),
-            Map.entry("audit", 512),
-            Map.entry("admin-tokens", 16),
-            Map.entry("holds", 1),
-            Map.entry("maintenance", 1),
-            Map.entry("cut-off", 1),
-            Map.entry("kubernetes-secrets", 256),
-            Map.entry("kubernetes-pods", 256));
-
-    static final String VAULT = "vault";
-    static final String DRAINS = "drains";
-    static final String COOKIE_KEYS = "cookie-keys";
     static final String QUOTAS = Change.UNFOLLOWED + "quota-";
-    static final String PREFIX = ControlPlaneConfig.DURABLE_PREFIX;
-    static final Key<ORSet<String>> VAULT_INDEX = ORSetKey.create(PREFIX + "vault-index");
-    static final Key<ORSet<String>> COOKIES = ORSetKey.create(PREFIX + COOKIE_KEYS);
-    static final Key<LWWMap<String, Boolean>> DRAINED = LWWMapKey.create(PREFIX + DRAINS);
 
+    private static final String VAULT = "vault";
+    private static final String DRAINS = "drains";
+    private static final String COOKIE_KEYS = "cookie-keys";
+    private static final String PREFIX = ControlPlaneConfig.DURABLE_PREFIX;
+    private static final String VAULT_INDEX = PREFIX + "vault-index";
+    private static final Key<ORSet<String>> COOKIES = ORSetKey.create(PREFIX + COOKIE_KEYS);
+    private static final Key<LWWMap<String, Boolean>> DRAINED = LWWMapKey.create(PREFIX + DRAINS);
     private static final String RECORD = PREFIX + VAULT + "-";
     private static final String SHEETS = PREFIX + "weir-quota-";
     private static final int READS = 64;
@@ -60,20 +45,12 @@ final class OldKeys {
 
     private OldKeys() {}
 
-    static Key<LWWRegister<String>> record(String id) {
-        return LWWRegisterKey.create(RECORD + id);
-    }
-
-    static Key<LWWMap<String, String>> sheets(String set) {
-        return LWWMapKey.create(SHEETS + set.substring(QUOTAS.length()));
-    }
-
-    static Map<String, String> drains(LWWMap<String, Boolean> all) {
+    private static Map<String, String> drains(LWWMap<String, Boolean> all) {
         return all.getEntries().entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue() ? "true" : ""));
     }
 
-    static Map<String, String> cookies(ORSet<String> all) {
+    private static Map<String, String> cookies(ORSet<String> all) {
         return all.getElements().stream()
                 .collect(Collectors.toMap(text -> text.substring(0, text.indexOf(':')), text -> text));
     }
@@ -106,7 +83,7 @@ final class OldKeys {
     }
 
     private static CompletionStage<Command> read(ActorSystem<?> system, String id, Quorum quorum) {
-        if (id.equals(VAULT_INDEX.id())) {
+        if (id.equals(VAULT_INDEX)) {
             return CompletableFuture.completedFuture(Command.of(List.of()));
         } else if (id.equals(COOKIES.id())) {
             return read(system, COOKIES, quorum, COOKIE_KEYS, OldKeys::cookies);
@@ -114,8 +91,10 @@ final class OldKeys {
             return read(system, DRAINED, quorum, DRAINS, OldKeys::drains);
         } else if (id.startsWith(RECORD)) {
             String name = id.substring(RECORD.length());
-            return read(system, record(name), quorum, VAULT, value -> Map.of(name, value.getValue()));
+            return read(
+                    system, LWWRegisterKey.<String>create(id), quorum, VAULT, value -> Map.of(name, value.getValue()));
         }
+        // All other sets are spread over maps, whose keys end with a number.
         String set = id.startsWith(SHEETS)
                 ? QUOTAS + id.substring(SHEETS.length())
                 : id.substring(PREFIX.length(), id.lastIndexOf('-'));

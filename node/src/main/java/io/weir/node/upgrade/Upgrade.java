@@ -6,6 +6,7 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Release;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.LoggedRevision;
@@ -34,21 +35,20 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a node from the stores of release 0.3.0 to the log. While a member is old, {@link OldStores} stand in for the log. When none is,
- * the oldest core node stops all writes to them, merges them, and founds the log with the result in one step. Until then they are
- * unchanged, so a crash loses nothing. Confined to one actor.
+ * Takes a node from the stores of release 0.3.0 or older to the log. When a majority of the seeds runs, the oldest core node merges the
+ * stores of all core nodes, and founds the log with the result in one step. The stores are kept, so a crash loses nothing. A node that
+ * starts later is a {@link Latecomer}. Confined to one actor.
  */
 public final class Upgrade {
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
-    private static final NodeCalls.Topic<Boolean, Frozen> FREEZE =
-            new NodeCalls.Topic<>("upgrade-freeze", Boolean.class, Frozen.class);
+    private static final NodeCalls.Topic<Boolean, Inventory> INVENTORY =
+            new NodeCalls.Topic<>("upgrade-freeze", Boolean.class, Inventory.class);
     private static final NodeCalls.Topic<Boolean, LoggedRevision> REVISION =
             new NodeCalls.Topic<>("upgrade-revision", Boolean.class, LoggedRevision.class);
 
@@ -61,12 +61,9 @@ public final class Upgrade {
     private final ActorRef<Runnable> actor;
     private final OnDemandTask timer;
     private final CompletableFuture<Void> majorityVotes = new CompletableFuture<>();
-    private volatile @Nullable OldConfigAgent agent;
-    private @Nullable OldStores stores;
     private int seeds = -1;
-    private long frozenNanos;
     /** This node's stores are part of the first snapshot. */
-    private boolean frozen;
+    private boolean included;
 
     private boolean busy;
     private boolean done;
@@ -83,7 +80,7 @@ public final class Upgrade {
             Supplier<CompletionStage<List<Change>>> files) {}
 
     /** @param keys the durable ones of a core node */
-    record Frozen(long revision, List<String> keys) {}
+    record Inventory(long revision, List<String> keys) {}
 
     private Upgrade(ActorSystem<?> system, NodeCalls calls, Node node) throws IOException {
         this.system = system;
@@ -108,25 +105,17 @@ public final class Upgrade {
         if (DurableDataAge.hasData(Members.of(system).self())) {
             upgrade.log.holdWritesUntil(upgrade.majorityVotes);
         }
-        calls.serve(FREEZE, any -> CompletableFuture.supplyAsync(upgrade::freeze, upgrade.actor::tell)
+        calls.serve(INVENTORY, any -> CompletableFuture.supplyAsync(upgrade::inventory, upgrade.actor::tell)
                 .thenCompose(reply -> reply));
-        calls.serve(REVISION, any -> CompletableFuture.completedFuture(upgrade.revision()));
+        calls.serve(REVISION, any -> CompletableFuture.completedFuture(upgrade.stored));
         Members.onChange(system, () -> upgrade.actor.tell(upgrade::check));
     }
 
-    private LoggedRevision revision() {
-        OldConfigAgent own = agent;
-        return own == null ? stored : own.live();
-    }
-
-    private CompletionStage<Frozen> freeze() {
-        frozen = true;
-        frozenNanos = System.nanoTime();
-        CompletionStage<?> quiet = stores == null ? CompletableFuture.completedFuture(null) : stores.freeze();
-        return quiet.thenCompose(ended -> Members.of(system).isCore()
-                        ? OldKeys.ids(system)
-                        : CompletableFuture.completedFuture(List.<String>of()))
-                .thenApply(keys -> new Frozen(revision().mark().number(), keys));
+    private CompletionStage<Inventory> inventory() {
+        included = true;
+        CompletionStage<List<String>> keys =
+                Members.of(system).isCore() ? OldKeys.ids(system) : CompletableFuture.completedFuture(List.of());
+        return keys.thenApply(ids -> new Inventory(stored.mark().number(), ids));
     }
 
     private void check() {
@@ -140,25 +129,10 @@ public final class Upgrade {
         }
         if (log.position().history().exists() || core.knowsCluster()) {
             finish(members);
-        } else if (members.expected().stream().anyMatch(member -> !member.hasRole(Members.LOG_ROLE))) {
-            useOldStores();
         } else if (members.leads()
-                && (stores != null || members.cores().stream().anyMatch(DurableDataAge::hasData))) {
+                && members.allAtLeast(Release.V0_4_0)
+                && members.cores().stream().anyMatch(DurableDataAge::hasData)) {
             run(countSeeds().thenCompose(counted -> migrate()));
-        }
-    }
-
-    private void useOldStores() {
-        // An old node has returned before the log was founded.
-        frozen = frozen && System.nanoTime() - frozenNanos < CALL_TIMEOUT.toNanos();
-        if (!frozen && stores != null) {
-            stores.thaw();
-        } else if (!frozen) {
-            LOG.info("a member runs release 0.3.0: the configuration cannot be changed until all nodes are updated");
-            OldConfigAgent started = new OldConfigAgent(system, stored);
-            agent = started;
-            stores = new OldStores(system, started.whenCurrent());
-            log.setPredecessor(stores);
         }
     }
 
@@ -169,7 +143,7 @@ public final class Upgrade {
             timer.wake();
             if (failure != null) {
                 LOG.info(
-                        "the state of release 0.3.0 is not in the log yet, trying again: {}",
+                        "the state of an earlier release is not in the log yet, trying again: {}",
                         Failures.unwrap(failure).getMessage());
             }
         }));
@@ -193,7 +167,7 @@ public final class Upgrade {
         // The replicator learns of a new member a moment later than this class.
         Executor settled = CompletableFuture.delayedExecutor(
                 members.cores().size() > 1 ? TICK.toMillis() : 0, TimeUnit.MILLISECONDS, actor::tell);
-        return calls.callAll(FREEZE, true, CALL_TIMEOUT)
+        return calls.callAll(INVENTORY, true, CALL_TIMEOUT)
                 .thenComposeAsync(this::merged, settled)
                 .thenCompose(
                         entries -> node.files().get().thenApply(more -> Stream.concat(entries.stream(), more.stream())
@@ -210,11 +184,11 @@ public final class Upgrade {
                 });
     }
 
-    private CompletionStage<List<Change>> merged(NodeCalls.Replies<Frozen> replies) {
+    private CompletionStage<List<Change>> merged(NodeCalls.Replies<Inventory> replies) {
         if (!replies.missing().isEmpty()) {
             throw new IllegalStateException("no reply from " + String.join(", ", replies.missing()));
         }
-        Map.Entry<String, Frozen> newest = replies.byNode().entrySet().stream()
+        Map.Entry<String, Inventory> newest = replies.byNode().entrySet().stream()
                 .max(Comparator.comparingLong(reply -> reply.getValue().revision()))
                 .orElseThrow();
         List<String> keys = replies.byNode().values().stream()
@@ -222,8 +196,8 @@ public final class Upgrade {
                 .distinct()
                 .toList();
         CompletionStage<LoggedRevision> revision =
-                newest.getValue().revision() == revision().mark().number()
-                        ? CompletableFuture.completedFuture(revision())
+                newest.getValue().revision() == stored.mark().number()
+                        ? CompletableFuture.completedFuture(stored)
                         : calls.call(newest.getKey(), REVISION, true, CALL_TIMEOUT);
         return OldKeys.read(system, keys, Quorum.ALL).thenCombine(revision, (entries, live) -> Stream.concat(
                         entries.stream(), Command.of(LoggedRevision.SET, live.entries()).changes().stream())
@@ -238,10 +212,10 @@ public final class Upgrade {
             done = log.position().history().exists();
         } else if (hasData && seeds < 0) {
             run(countSeeds());
-        } else if (voters > 0 && (!hasData || voters * 2 > seeds || !frozen && voters > 1)) {
+        } else if (voters > 0 && (!hasData || voters * 2 > seeds || !included && voters > 1)) {
             majorityVotes.complete(null);
             CompletionStage<?> merged =
-                    hasData && !frozen ? Latecomer.merge(system, stored) : CompletableFuture.completedFuture(null);
+                    hasData && !included ? Latecomer.merge(system, stored) : CompletableFuture.completedFuture(null);
             run(merged.thenRunAsync(this::mark, system.dispatchers().lookup(DispatcherSelector.blocking())));
         }
     }

@@ -1,6 +1,6 @@
 /**
- * Only for nodes and data of release 0.3.0, and deleted with the support for them. While a member is old, the shared state stays in
- * distributed data. Then it is moved into the log once. Start with {@code Upgrade}.
+ * Reads what releases 0.1.0 to 0.3.0 have stored outside of the log, and moves it into the log once. It stays in all later releases,
+ * because every data directory must remain usable. Start with {@code Upgrade}.
  */
 @NullMarked
 package io.weir.node.upgrade;

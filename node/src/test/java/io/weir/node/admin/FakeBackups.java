@@ -16,12 +16,6 @@ public final class FakeBackups implements BackupService {
     public static final Map<String, Map<String, String>> SETS = Map.of("drains", Map.of("orders/a:1", "true"));
 
     public final List<Backup> restored = new CopyOnWriteArrayList<>();
-    public volatile boolean predecessor;
-
-    @Override
-    public boolean hasPredecessor() {
-        return predecessor;
-    }
 
     @Override
     public CompletionStage<Map<String, Map<String, String>>> read() {

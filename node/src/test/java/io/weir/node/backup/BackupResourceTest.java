@@ -20,14 +20,6 @@ class BackupResourceTest {
     }
 
     @Test
-    void isUnavailableBesideTheLastRelease() throws Exception {
-        node.backups.predecessor = true;
-        for (String path : List.of("/v1/backup", "/v1/restore", "/v1/restore/usage")) {
-            assertThat(admin.post(path, "").statusCode()).as(path).isEqualTo(503);
-        }
-    }
-
-    @Test
     void restoresOnlyACompleteBackupOfAKnownFormat() throws Exception {
         String state = admin.post("/v1/backup", "")
                 .body()

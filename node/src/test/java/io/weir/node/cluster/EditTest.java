@@ -7,7 +7,6 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWRegister;
-import org.apache.pekko.cluster.ddata.ORSet;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.junit.jupiter.api.Test;
@@ -35,15 +34,6 @@ class EditTest {
                 before.put(EDGE, "a", "2").put(EDGE, "a", "3").put(CORE, "b", "2");
 
         assertThat(apply(first, newer).getEntries()).isEqualTo(Map.of("a", "3", "b", "2"));
-    }
-
-    @Test
-    void setGainsAndLosesOnlyTheEditedElements() {
-        ORSet<String> set = ORSet.<String>create().add(CORE, "a");
-        ORSet<String> after = apply(Edit.between(set, set.remove(EDGE, "a").add(EDGE, "b"), EDGE), set.add(CORE, "c"));
-
-        assertThat(after.getElements()).containsOnly("b", "c");
-        assertThat(after.needPruningFrom(EDGE.uniqueAddress())).isFalse();
     }
 
     @Test

@@ -42,7 +42,7 @@ final class LimitPoliciesOverThreeNodesTest {
         final TestBackend backend = TestBackend.answering(request ->
                 "HTTP/1.1 200 OK\r\nX-Cost: " + request.target().substring(1) + "\r\nContent-Length: 0\r\n\r\n");
         final InProcessCluster cluster = InProcessCluster.of(
-                3, directory, system -> limits.add(ClusterLimits.start(system, now::get, () -> FormerQuotas.NONE)));
+                3, directory, system -> limits.add(ClusterLimits.start(system, now::get, FormerQuotas.NONE)));
         int turn;
 
         Nodes() {

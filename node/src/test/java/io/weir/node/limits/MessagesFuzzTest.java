@@ -6,7 +6,7 @@ import static io.weir.policy.api.testkit.Fuzzing.checkEqual;
 import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.log.Change;
-import io.weir.node.upgrade.decide.QuotaSheet;
+import io.weir.node.upgrade.QuotaSheet;
 import io.weir.node.usage.UsageTableFuzzing;
 import io.weir.policy.api.testkit.Fuzzing;
 import java.nio.BufferUnderflowException;

@@ -136,8 +136,8 @@ class MembershipTest {
 
         assertThat(only.view().up()).isTrue();
         assertThat(Cluster.get(only.system()).selfMember().getRoles())
-                .as("what nodes of release 0.3.0 check")
-                .contains("quiet", "serves-edges");
+                .as("what nodes of release 0.4.0 check")
+                .contains("quiet", "serves-edges", "refreshes", "log");
         assertThat(only.view().members()).singleElement().satisfies(member -> {
             assertThat(member.name()).isEqualTo("only");
             assertThat(member.address()).isEqualTo("127.0.0.1:" + port(only));

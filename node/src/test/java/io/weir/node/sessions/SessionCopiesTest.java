@@ -45,6 +45,9 @@ class SessionCopiesTest {
     /** The edge node then proposes its endpoint to them. Otherwise the next owner would choose another one. */
     @Test
     void aCopyThatOnlyAnEdgeNodeHasIsNotTakenForOneOfTheCoreNodes() {
+        empty(a);
+        empty(b);
+        empty(c);
         SessionCopies edge = restored(a.join("edge"), "x:1", 10);
         assertThat(edge.local(KEY)).extracting(SessionCopies.Copy::endpoint).isEqualTo("x:1");
         assertThat(find(edge)).isEmpty();
@@ -61,11 +64,6 @@ class SessionCopiesTest {
 
         c.reachable(true);
         assertThat(find(owner)).isEmpty();
-    }
-
-    @Test
-    void aNodeThatDoesNotKnowTheCallCountsAsHavingNoCopy() {
-        assertThat(find(empty(a))).isEmpty();
     }
 
     @Test

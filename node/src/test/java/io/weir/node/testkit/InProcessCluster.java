@@ -12,9 +12,9 @@ import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Release;
 import io.weir.node.log.Removal;
 import io.weir.node.membership.Founding;
-import io.weir.node.membership.Membership;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,7 +166,12 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** The same, with seeds that can change. */
     public ActorSystem<Void> startEdge(Supplier<List<Address>> seeds) {
-        List<String> roles = new ArrayList<>(Membership.CAPABILITIES);
+        return startEdge(seeds, Release.ownRoles());
+    }
+
+    /** The same, with the roles of another release. */
+    public ActorSystem<Void> startEdge(Supplier<List<Address>> seeds, List<String> release) {
+        List<String> roles = new ArrayList<>(release);
         roles.addAll(List.of(Members.EDGE_ROLE, Members.NAME_ROLE + "edge-" + edges.size()));
         Config config = ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles))
                 .withFallback(config(100 + edges.size(), ""));
@@ -221,7 +226,7 @@ public final class InProcessCluster implements AutoCloseable {
                 new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 0, 0),
                 Duration.ofSeconds(1),
                 ConfigFactory.parseString(SETTINGS + settings)
-                        .withFallback(ConfigFactory.parseMap(Map.of("pekko.cluster.roles", Membership.CAPABILITIES))));
+                        .withFallback(ConfigFactory.parseMap(Map.of("pekko.cluster.roles", Release.ownRoles()))));
         return ControlPlaneConfig.pekkoConfig(node);
     }
 
@@ -230,8 +235,7 @@ public final class InProcessCluster implements AutoCloseable {
             Await.until(
                     () -> system.address() + " has caught up: "
                             + CoreLog.get(system).status(),
-                    () -> ClusterLog.get(system).caughtUp()
-                            || !Members.of(system).self().hasRole(Members.LOG_ROLE));
+                    () -> ClusterLog.get(system).caughtUp());
         }
     }
 

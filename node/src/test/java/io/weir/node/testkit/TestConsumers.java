@@ -46,11 +46,6 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
     }
 
     @Override
-    public boolean hasPredecessor() {
-        return false;
-    }
-
-    @Override
     public CompletionStage<Void> catchUp(Duration timeout) {
         return CompletableFuture.completedFuture(null);
     }

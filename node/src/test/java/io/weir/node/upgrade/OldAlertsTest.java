@@ -3,94 +3,51 @@ package io.weir.node.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.node.support.RecordFiles;
 import io.weir.node.testkit.LocalCalls;
-import io.weir.node.testkit.MemoryEntries;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OldAlertsTest {
-    private static final Map<String, String> FIRING = Map.of("high", "{\"level\":\"FIRING\"}");
-    private static final Map<String, String> OK = Map.of("high", "{\"level\":\"OK\"}");
-
     @TempDir
     Path folder;
 
     private final LocalCalls callsOfA = new LocalCalls("a");
-    private final MemoryEntries log = new MemoryEntries();
-    private final List<OldAlerts> opened = new ArrayList<>();
-    private volatile boolean moving;
-    private OldAlerts a;
-    private OldAlerts b;
-    private OldAlerts c;
 
-    @BeforeEach
-    void start() {
-        a = open(callsOfA, false);
-        b = open(callsOfA.join("b"), false);
-        c = open(callsOfA.join("c"), false);
+    private OldAlerts open(LocalCalls calls, long version, String level) throws IOException {
+        Path file = folder.resolve(calls.self());
+        RecordFiles.write(file, new OldAlerts.Ledger(version, Map.of("high", TextNode.valueOf(level))));
+        return new OldAlerts(file, calls);
     }
 
-    @AfterEach
-    void stop() {
-        opened.forEach(OldAlerts::close);
-    }
+    @ParameterizedTest
+    @CsvSource({
+        "1, OK,     2, FIRING, 1, OK,     the highest version",
+        "2, OK,     2, FIRING, 2, FIRING, a failed write has left the same version on a minority"
+    })
+    void takesTheLastStatesThatAMajorityMayHaveStored(
+            long versionOfA, String a, long versionOfB, String b, long versionOfC, String c, String reason)
+            throws IOException {
+        OldAlerts first = open(callsOfA, versionOfA, a);
+        open(callsOfA.join("b"), versionOfB, b);
+        open(callsOfA.join("c"), versionOfC, c);
 
-    /** @param late it has not yet learned that the move to the log has begun */
-    private OldAlerts open(LocalCalls calls, boolean late) {
-        OldAlerts node =
-                new OldAlerts(folder.resolve(calls.self()), calls, log.on(calls), () -> true, () -> late || !moving);
-        node.serve(calls::self);
-        opened.add(node);
-        return node;
-    }
-
-    private static boolean replace(OldAlerts node, Map<String, String> before, Map<String, String> changes) {
-        return node.replace(before, changes).toCompletableFuture().join();
+        assertThat(first.last().toCompletableFuture().join()).as(reason).isEqualTo(Map.of("high", "\"FIRING\""));
     }
 
     @Test
-    void aNodeThatMissedAChangeCannotOverwriteIt() {
+    void waitsForAllCoreNodes() throws IOException {
+        open(callsOfA, 2, "FIRING");
+        OldAlerts b = open(callsOfA.join("b"), 1, "OK");
+        open(callsOfA.join("c"), 1, "OK");
         callsOfA.reachable(false);
-        assertThat(replace(b, Map.of(), FIRING)).isTrue();
-        assertThatThrownBy(a.catchUp().toCompletableFuture()::join).hasMessageContaining("no majority");
-        callsOfA.reachable(true);
-        assertThat(replace(a, Map.of(), OK)).isFalse();
-        assertThat(replace(c, Map.of(), OK)).isFalse();
 
-        moving = true;
-        assertThat(a.last().toCompletableFuture().join()).isEqualTo(FIRING);
-        assertThat(log.texts()).isEmpty();
-    }
-
-    @Test
-    void catchesUpFromAMajority() {
-        callsOfA.reachable(false);
-        replace(b, Map.of(), FIRING);
-        callsOfA.reachable(true);
-        a.catchUp().toCompletableFuture().join();
-        assertThat(a.local()).isEqualTo(FIRING);
-        assertThat(replace(a, FIRING, Map.of("high", ""))).isTrue();
-        assertThat(c.local()).isEmpty();
-    }
-
-    @Test
-    void changesGoToTheLogOnceTheMoveHasBegun() {
-        OldAlerts late = open(callsOfA.join("c"), true);
-        moving = true;
-        assertThat(replace(late, Map.of(), FIRING)).isFalse();
-        assertThat(replace(a, Map.of(), OK)).isTrue();
-        assertThat(log.texts()).isEqualTo(OK);
-    }
-
-    @Test
-    void theMoveWaitsForAllCoreNodes() {
-        callsOfA.reachable(false);
         assertThatThrownBy(b.last().toCompletableFuture()::join).hasMessageContaining("no alerts from a");
     }
 }

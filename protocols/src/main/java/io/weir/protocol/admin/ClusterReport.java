@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param cutOff nodes removed as unreachable, which may still be serving
  * @param healthAgreed all members report the same endpoint health
  * @param lost nodes that stopped replying and were removed, unless they are in {@code cutOff}
- * @param voters those of the replicated log; empty if no voter replies, or while a member runs release 0.3.0
+ * @param voters those of the replicated log; empty if no voter replies
  */
 public record ClusterReport(
         String leader,

@@ -26,7 +26,7 @@ public record ConfigMark(
     public static final ConfigMark NONE = new ConfigMark(0, "", 0, "", 0, "");
 
     /**
-     * What the history shows of a revision. Small, because every report to the writer has it.
+     * What the history shows of a revision. Small, because the log has it with each revision.
      *
      * @param objects the first of the {@code changed} objects
      */

@@ -1,15 +1,14 @@
-package io.weir.node.upgrade.decide;
+package io.weir.node.upgrade;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * One node's counts in one partition of the quotas of release 0.3.0. Only that node writes it; all nodes store it.
+ * One node's counts in one partition of the quotas of release 0.3.0. Only that node wrote it; all nodes stored it.
  *
- * @param run identifies the process that wrote it. Once that has ended, its claims count as used
+ * @param run identifies the process that wrote it
  * @param rows by the hash of policy, key and period
  */
 public record QuotaSheet(long run, Map<Long, Row> rows) {
@@ -20,7 +19,7 @@ public record QuotaSheet(long run, Map<Long, Row> rows) {
 
     /**
      * @param used what the node has certainly spent
-     * @param claimed the most that it may have spent
+     * @param claimed the most that it may have spent, which is what carries over
      * @param endMillis the end of the period, since the epoch
      */
     public record Row(long used, long claimed, long endMillis) {
@@ -33,12 +32,6 @@ public record QuotaSheet(long run, Map<Long, Row> rows) {
         rows = Map.copyOf(rows);
     }
 
-    /** What will never be returned. */
-    public long spent(long id, Set<Long> running) {
-        Row row = rows.get(id);
-        return row == null ? 0 : running.contains(run) ? row.used() : row.claimed();
-    }
-
     public long claimed(long id) {
         Row row = rows.get(id);
         return row == null ? 0 : row.claimed();
@@ -48,7 +41,7 @@ public record QuotaSheet(long run, Map<Long, Row> rows) {
         return rows.values().stream().allMatch(row -> row.isExpired(nowMillis));
     }
 
-    /** The stored form. It is a string, so that releases without quotas can still open the data directory. */
+    /** The stored form. */
     public String encode() {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + ROW_BYTES * rows.size());
         bytes.putLong(run);
