@@ -39,6 +39,9 @@ public record Consumer(
     /** Separates name and id in a {@link #key}. No consumer's name has it. */
     public static final char ID_SEPARATOR = '\u001f';
 
+    /** In hex digits. An id must differ only from those of the same name. Part of the stored format. */
+    public static final int ID_LENGTH = 12;
+
     private static final Pattern SIGNED_UP = Pattern.compile(SIGNED_UP_PREFIX + "[0-9a-f]{" + SIGNED_UP_DIGITS + "}");
 
     /** Whether the consumer of this name has signed up itself. No change of a consumer can alter that, since its name is fixed. */
@@ -48,7 +51,26 @@ public record Consumer(
 
     /** What all its counts, balances, stored responses and usage are kept under. Part of the stored format. */
     public String key() {
+        return key(name, id);
+    }
+
+    public static String key(String name, String id) {
         return id.isEmpty() ? name : name + ID_SEPARATOR + id;
+    }
+
+    /** The id in a {@link #key}; empty if it has none. */
+    public static String idOf(String key) {
+        int at = key.indexOf(ID_SEPARATOR);
+        return at > 0 && at == key.length() - ID_LENGTH - 1 && at == key.lastIndexOf(ID_SEPARATOR)
+                ? key.substring(at + 1)
+                : "";
+    }
+
+    /** The name in a {@link #key}. */
+    public static String nameOf(String key) {
+        return idOf(key).isEmpty()
+                ? key.replace("" + ID_SEPARATOR + ID_SEPARATOR, "" + ID_SEPARATOR)
+                : key.substring(0, key.length() - ID_LENGTH - 1);
     }
 
     /** The {@link #key} of a caller that is no consumer, such as the subject of a token. It is never that of a consumer with an id. */

@@ -11,20 +11,58 @@ import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** One consumer as JSON, with the fields of the configuration. What {@link #write} returns is stored in the log. */
+/** One consumer as JSON, with the fields of the configuration. Its row in the log is what {@link #write} returns, {@link #withId}. */
 public final class ConsumerJson {
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final TypeReference<Map<String, Object>> METADATA = new TypeReference<>() {};
 
+    /** The id is the first field of a row, so that it is added and removed without parsing. */
+    private static final byte[] ID_START = "{\"id\":\"".getBytes(StandardCharsets.US_ASCII);
+
+    /** Where the comma after the id is. */
+    private static final int ID_END = ID_START.length + Consumer.ID_LENGTH + 1;
+
     private ConsumerJson() {}
+
+    /** The row for this JSON. */
+    public static byte[] withId(byte[] json, String id) {
+        return id.isEmpty()
+                ? json
+                : ByteBuffer.allocate(ID_END + json.length)
+                        .put(ID_START)
+                        .put((id + "\",").getBytes(StandardCharsets.US_ASCII))
+                        .put(json, 1, json.length - 1)
+                        .array();
+    }
+
+    /** The JSON of a row, as the admin API shows it. */
+    public static byte[] withoutId(byte[] row) {
+        if (!hasId(row)) {
+            return row;
+        }
+        byte[] json = Arrays.copyOfRange(row, ID_END, row.length);
+        json[0] = '{';
+        return json;
+    }
+
+    /** Empty if the row has none. */
+    public static String id(byte[] row) {
+        return hasId(row) ? new String(row, ID_START.length, Consumer.ID_LENGTH, StandardCharsets.US_ASCII) : "";
+    }
+
+    private static boolean hasId(byte[] row) {
+        return row.length > ID_END && Arrays.equals(row, 0, ID_START.length, ID_START, 0, ID_START.length);
+    }
 
     /** @throws InvalidTextException if it is no JSON */
     public static SyntaxNode syntax(String text) {
@@ -60,7 +98,7 @@ public final class ConsumerJson {
         }
     }
 
-    /** Without the fields that have their default. Equal consumers have equal bytes. */
+    /** Without its id and the fields that have their default. Equal consumers have equal bytes. */
     public static byte[] write(Consumer consumer) {
         ObjectNode json = MAPPER.createObjectNode().put("name", consumer.name());
         consumer.externalId().ifPresent(id -> json.put("external-id", id));
@@ -108,7 +146,7 @@ public final class ConsumerJson {
         scopes.forEach(scope -> key.withArrayProperty("scopes").add(scope));
     }
 
-    /** The inverse of {@link #write}. It checks nothing, because requests wait for it. */
+    /** Reads a row, or what {@link #write} returns. It checks nothing, because requests wait for it. */
     public static Consumer read(byte[] written) {
         JsonNode json;
         try {
@@ -136,7 +174,8 @@ public final class ConsumerJson {
                 list(json, "signature-keys", ConsumerJson::signatureKey),
                 text(json, "external-id"),
                 json.path("disabled").asBoolean(),
-                metadata == null ? Map.of() : MAPPER.convertValue(metadata, METADATA));
+                metadata == null ? Map.of() : MAPPER.convertValue(metadata, METADATA),
+                json.path("id").asText());
     }
 
     private static Consumer.ApiKey apiKey(JsonNode key) {

@@ -20,6 +20,7 @@ import io.weir.node.concurrency.HoldService;
 import io.weir.node.configuration.ConfigChanges;
 import io.weir.node.configuration.ConfigResource;
 import io.weir.node.configuration.RouteResource;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.ConsumerResource;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
@@ -96,6 +97,7 @@ public record AdminResources(
         NodeCalls calls = services.get(NodeCalls.class);
         ClusterUsage usage = services.get(ClusterUsage.class);
         StoredConsumers stored = consumers.consumers();
+        ConsumerKeys keys = services.get(ConsumerKeys.class);
         NameCheck names = new NameCheck(config, usage, stored);
         ConfigResource configuration = new ConfigResource(
                 system,
@@ -107,12 +109,12 @@ public record AdminResources(
                 configuration,
                 new RouteResource(config),
                 new ClusterResource(ports, health),
-                new VersionResource(config, traffic, usage, clock),
+                new VersionResource(config, traffic, usage, keys, clock),
                 new ConsumerResource(system, consumers, config, blocking),
                 new SignUpResource(consumers, blocking),
                 new LoadResource(calls, recent, held),
                 new UpstreamResource(config, health),
-                new SessionResource(config, sessions),
+                new SessionResource(config, sessions, keys),
                 new CacheResource(purges, blocking),
                 new TokenResource(system, ports.tokens(), ports.cluster()),
                 new AuditResource(ports.audit()),

@@ -29,10 +29,12 @@ import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Release;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.Stager;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.credentials.SharedTokens;
@@ -152,6 +154,8 @@ final class ControlWiring {
         revocations = ClusterRevocations.start(system);
         ClusterLog log = ClusterLog.get(system);
         consumers = new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion);
+        ConsumerKeys consumerKeys =
+                new ConsumerKeys(consumers, () -> snapshots.current().document().consumers());
 
         cache = CacheWiring.start(system, calls, settings.dataDir(), telemetry);
         traffic = new ClusterTraffic(system, calls, telemetry.versions());
@@ -168,7 +172,8 @@ final class ControlWiring {
                 settings.usageMaxBytes(),
                 calls,
                 InstantSource.system(),
-                Optional.of(new DailyUsage(log, InstantSource.system())));
+                Optional.of(new DailyUsage(log, InstantSource.system())),
+                consumerKeys);
         usage.start();
         membership.onRemoved(usage::onLost);
         telemetry.observe(usage::forLoop);
@@ -196,7 +201,7 @@ final class ControlWiring {
                 new OutboundCalls(),
                 new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
                 InstantSource.system());
-        ClusterSpending spending = new ClusterSpending(system, InstantSource.system());
+        ClusterSpending spending = new ClusterSpending(system, consumerKeys, InstantSource.system());
         SharedTokens backendTokens = new SharedTokens(
                 onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
                 sealing,
@@ -222,11 +227,13 @@ final class ControlWiring {
                 .with(SessionService.class, sessions)
                 .with(Caches.class, cache.caches())
                 .with(StoredConsumers.class, consumers)
+                .with(ConsumerKeys.class, consumerKeys)
                 .with(
                         ConsumerStore.class,
                         new ConsumerStore(
                                         consumers,
-                                        ConsumerStore.Log.of(log),
+                                        ConsumerStore.Log.of(
+                                                log, () -> Members.of(system).allAtLeast(Release.V0_5_0)),
                                         () -> snapshots.current().document().consumers(),
                                         VerificationKey::problem,
                                         system.dispatchers().lookup(DispatcherSelector.blocking()))

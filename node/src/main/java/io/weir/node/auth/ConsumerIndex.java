@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The consumers of a revision and the stored ones, found by their names and API keys. A stored one replaces a configured one of its name. Thread-safe. */
@@ -307,16 +307,19 @@ public final class ConsumerIndex {
         return byHash(scratch.hash);
     }
 
-    /** The key of this consumer whose SHA-256, in hex, passes the test; valid or not. */
+    /** The key of this consumer whose SHA-256, in hex, passes the test together with the consumer's id; valid or not. */
     @Nullable
-    Key keyOf(String name, Predicate<String> sha256) {
+    Key keyOf(String name, BiPredicate<String, String> test) {
         Consumer owner = stored.find(name)
                 .or(() -> Optional.ofNullable(byName.get(name)).map(Compiled::consumer))
                 .orElse(null);
-        for (Consumer.ApiKey candidate : owner == null ? List.<Consumer.ApiKey>of() : owner.apiKeys()) {
-            if (sha256.test(candidate.sha256())) {
+        if (owner == null) {
+            return null;
+        }
+        for (Consumer.ApiKey candidate : owner.apiKeys()) {
+            if (test.test(owner.id(), candidate.sha256())) {
                 Key key = byHash(HexFormat.of().parseHex(candidate.sha256()));
-                return key != null && key.owner.name().equals(name) ? key : null;
+                return key != null && key.owner.key().equals(owner.key()) ? key : null;
             }
         }
         return null;

@@ -103,6 +103,6 @@ final class Bill {
                 tokens.output(),
                 highest,
                 unknown ? 1 : 0);
-        counters.add(consumer == null ? "" : consumer.name(), subject, spend, overran);
+        counters.add(consumer == null ? "" : consumer.key(), subject, spend, overran);
     }
 }

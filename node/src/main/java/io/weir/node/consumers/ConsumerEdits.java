@@ -1,15 +1,18 @@
 package io.weir.node.consumers;
 
 import io.weir.config.model.Consumer;
+import io.weir.config.parse.ConsumerJson;
 import io.weir.node.admin.AdminException;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +26,11 @@ public final class ConsumerEdits {
     /** Requests parse it. */
     static final int MAX_BYTES = 32 * 1024;
 
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     private final Table table;
     private final Configured configured;
+    private final boolean assignsIds;
     private final Map<ByteBuffer, Row> expected = new LinkedHashMap<>();
     private final Map<ByteBuffer, Row> puts = new LinkedHashMap<>();
     private final Set<ByteBuffer> moved = new HashSet<>();
@@ -44,14 +50,16 @@ public final class ConsumerEdits {
         }
     }
 
-    ConsumerEdits(Table table, Configured configured) {
+    /** @param assignsIds whether all nodes can read ids */
+    ConsumerEdits(Table table, Configured configured, boolean assignsIds) {
+        this.assignsIds = assignsIds;
         this.table = table;
         this.configured = configured;
     }
 
-    /** With the changes so far. Empty if there is no such consumer. */
+    /** With the changes so far, and without the id. Empty if there is no such consumer. */
     byte[] json(String name) {
-        return row(StoredConsumers.key(name));
+        return ConsumerJson.withoutId(row(StoredConsumers.key(name)));
     }
 
     private byte[] row(byte[] key) {
@@ -79,16 +87,32 @@ public final class ConsumerEdits {
         }
         Set<UniqueValue> values = UniqueValue.of(next);
         values.forEach(value -> requireFree(value, next.name(), key));
-        if (!Arrays.equals(before, json)) {
+        String id = before.length > 0 ? ConsumerJson.id(before) : takesOver ? "" : idOfNew(next);
+        byte[] after = ConsumerJson.withId(json, id);
+        if (!Arrays.equals(before, after)) {
             release(before, values);
         }
         if (takesOver) {
             moved.add(ByteBuffer.wrap(key));
         }
         // The consumer comes first, so that a request never finds a key without it.
-        set(key, json);
+        set(key, after);
         values.forEach(value -> set(value.key(), key));
-        return before.length == 0 ? Effect.CREATED : Arrays.equals(before, json) ? Effect.UNCHANGED : Effect.UPDATED;
+        return before.length == 0 ? Effect.CREATED : Arrays.equals(before, after) ? Effect.UNCHANGED : Effect.UPDATED;
+    }
+
+    /** A consumer that returns with its name and external id gets its identity back. The name of a portal's customer follows from the login. */
+    private String idOfNew(Consumer next) {
+        if (Consumer.hasSignedUp(next.name())) {
+            return "";
+        }
+        Optional<byte[]> former = DeletedIds.byExternalId(next).filter(key -> row(key).length > 0);
+        if (former.isPresent()) {
+            String id = DeletedIds.id(row(former.get()));
+            set(former.get(), Row.NONE);
+            return id;
+        }
+        return assignsIds ? HexFormat.of().toHexDigits(RANDOM.nextLong(), Consumer.ID_LENGTH) : "";
     }
 
     private void requireFree(UniqueValue value, String name, byte[] key) {
@@ -119,9 +143,16 @@ public final class ConsumerEdits {
                 .forEach(key -> set(key, Row.NONE)));
     }
 
+    /** It must exist. */
     void delete(String name) {
-        release(json(name), Set.of());
-        set(StoredConsumers.key(name), Row.NONE);
+        byte[] key = StoredConsumers.key(name);
+        Consumer deleted = ConsumerJson.read(row(key));
+        release(row(key), Set.of());
+        set(key, Row.NONE);
+        set(DeletedIds.byName(name), deleted.id().isEmpty() ? Row.NONE : DeletedIds.value(deleted.id()));
+        if (!Consumer.hasSignedUp(name) && (assignsIds || !deleted.id().isEmpty())) {
+            DeletedIds.byExternalId(deleted).ifPresent(former -> set(former, DeletedIds.value(deleted.id())));
+        }
     }
 
     boolean isConfigured(String name) {

@@ -94,7 +94,7 @@ public final class ConsumerResource implements AdminExtension {
                             : "";
                     String items = found.stream()
                             .limit(limit)
-                            .map(json -> shown(call, json))
+                            .map(row -> shown(call, ConsumerJson.withoutId(row)))
                             .collect(Collectors.joining(","));
                     String cursor = ConfigText.json(SyntaxNodes.string(next));
                     return AdminResponses.text(

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -57,7 +58,7 @@ public final class ConsumerStore {
     }
 
     /**
-     * The JSON of one consumer; empty if there is none.
+     * The row of one consumer; empty if there is none.
      *
      * @param moved it comes from the configuration
      */
@@ -65,6 +66,10 @@ public final class ConsumerStore {
 
     /** What it needs of the replicated log. */
     public interface Log {
+
+        /** Whether no member runs release 0.4.0, which would count a consumer with an id under its name. */
+        boolean allReadIds();
+
         CompletionStage<Void> catchUp(Duration timeout);
 
         CompletionStage<Optional<Position>> write(Command command, Duration timeout);
@@ -72,8 +77,13 @@ public final class ConsumerStore {
         /** Completes with the nodes that have not applied it in time. */
         CompletionStage<List<String>> missing(Position position);
 
-        static Log of(ClusterLog log) {
+        static Log of(ClusterLog log, BooleanSupplier allReadIds) {
             return new Log() {
+                @Override
+                public boolean allReadIds() {
+                    return allReadIds.getAsBoolean();
+                }
+
                 @Override
                 public CompletionStage<Void> catchUp(Duration timeout) {
                     return log.catchUp(timeout);
@@ -265,7 +275,7 @@ public final class ConsumerStore {
 
     /** Completes when a majority has it. A node that does not confirm it delays the responses, and not the next batch. */
     private CompletionStage<Void> attempt(List<Waiting<?>> batch, int number) {
-        ConsumerEdits edits = new ConsumerEdits(consumers.table(), configured());
+        ConsumerEdits edits = new ConsumerEdits(consumers.table(), configured(), log.allReadIds());
         List<java.util.function.Consumer<List<String>>> ends =
                 batch.stream().map(waiting -> waiting.stage(edits)).toList();
         return log.write(observer.with(edits.command(), edits.edits()), TIMEOUT)

@@ -33,7 +33,7 @@ public final class StoredConsumers {
         this.version = version;
     }
 
-    /** Whether a row of the table has a consumer. The others lead to one from a {@link UniqueValue}. */
+    /** Whether a row of the table has a consumer. The others lead to one from a {@link UniqueValue}, or are {@link DeletedIds}. */
     public static boolean isConsumer(byte[] key) {
         return key[0] == PREFIX;
     }
@@ -57,17 +57,22 @@ public final class StoredConsumers {
         return table() != Table.EMPTY;
     }
 
-    /** Empty if there is no such consumer. */
+    /** As the admin API shows it. Empty if there is no such consumer. */
     public byte[] json(String name) {
+        return ConsumerJson.withoutId(row(name));
+    }
+
+    /** With the id. */
+    byte[] row(String name) {
         return inUse() ? table().get(key(name)) : Row.NONE;
     }
 
     public boolean has(String name) {
-        return json(name).length > 0;
+        return row(name).length > 0;
     }
 
     public Optional<Consumer> find(String name) {
-        return read(json(name));
+        return read(row(name));
     }
 
     public Optional<Consumer> find(UniqueValue value) {
@@ -138,7 +143,7 @@ public final class StoredConsumers {
                 .toList();
     }
 
-    /** The JSON of the next consumers that are wanted, by name. May take seconds. */
+    /** The rows of the next consumers that are wanted, by name. May take seconds. */
     List<byte[]> page(String prefix, String after, int limit, Predicate<byte[]> wanted) {
         byte[] start = (PREFIX + RowNames.start(prefix)).getBytes(StandardCharsets.UTF_8);
         byte[] next = new Row(key(after), Row.NONE).nextKey();

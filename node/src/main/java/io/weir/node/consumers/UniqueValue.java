@@ -16,9 +16,9 @@ import javax.security.auth.x500.X500Principal;
  */
 public record UniqueValue(Kind kind, String value) {
     /** Enough of a hash that nobody finds a second value for it. A lookup compares the whole value too. */
-    private static final int HASH_BYTES = 16;
+    static final int HASH_BYTES = 16;
 
-    /** The prefixes come after that of the consumers' own rows. */
+    /** The prefixes come after that of the consumers' own rows. {@link DeletedIds} has two more. */
     public enum Kind {
         API_KEY('k', "API key"),
         USER('u', "user name"),

@@ -42,7 +42,7 @@ final class ThresholdEvents implements Thresholds {
         Mark mark = new Mark(
                 type,
                 use.policy(),
-                consumer == null ? "" : consumer.name(),
+                consumer == null ? "" : consumer.key(),
                 use.subject().route(),
                 use.limit(),
                 use.periodEnd());

@@ -11,6 +11,7 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
+import io.weir.config.model.Consumer;
 import io.weir.node.issuer.decide.KeyRing;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
@@ -34,13 +35,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import javax.crypto.Mac;
 
 /** One version of an issuer's keys, ready to sign access tokens (RFC 9068) with RS256. Immutable. */
 final class Signer {
     /**
-     * Ties a token to its API key: a MAC over the token's id and the key's hash. Without the secret of the ring, nobody can test a guess
+     * Ties a token to its API key: a MAC over the token's id, the key's hash and the id of the key's consumer. Without the secret of the ring, nobody can test a guess
      * of the key against it, or see that two tokens are for the same key.
      */
     private static final String BINDING = "weir_key";
@@ -58,6 +59,7 @@ final class Signer {
     /**
      * What a token is for.
      *
+     * @param consumer its {@link Consumer#key}
      * @param keyEndSeconds when the API key expires
      */
     record Subject(String consumer, String keySha256, long keyEndSeconds, String scope, List<String> audience) {}
@@ -126,8 +128,8 @@ final class Signer {
         String id = newId();
         Map<String, Object> claims = new LinkedHashMap<>();
         claims.put("iss", endpoint.issuer());
-        claims.put("sub", subject.consumer);
-        claims.put("client_id", subject.consumer);
+        claims.put("sub", Consumer.nameOf(subject.consumer));
+        claims.put("client_id", Consumer.nameOf(subject.consumer));
         claims.put("aud", subject.audience.size() == 1 ? subject.audience.get(0) : subject.audience);
         claims.put("iat", now);
         claims.put("exp", end);
@@ -135,7 +137,7 @@ final class Signer {
         if (!subject.scope.isEmpty()) {
             claims.put("scope", subject.scope);
         }
-        claims.put(BINDING, binding(id, subject.keySha256));
+        claims.put(BINDING, binding(id, Consumer.idOf(subject.consumer), subject.keySha256));
         JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.RS256)
                 .type(new JOSEObjectType("at+jwt"))
                 .keyID(key.id())
@@ -149,15 +151,18 @@ final class Signer {
         return new Token(token.serialize(), end - now);
     }
 
-    Predicate<String> issuedFor(Map<String, Object> claims) {
+    BiPredicate<String, String> issuedFor(Map<String, Object> claims) {
         String id = Claims.text(claims, "jti");
         byte[] claimed = Claims.text(claims, BINDING).getBytes(StandardCharsets.UTF_8);
-        return sha256 -> MessageDigest.isEqual(binding(id, sha256).getBytes(StandardCharsets.UTF_8), claimed);
+        return (consumerId, sha256) ->
+                MessageDigest.isEqual(binding(id, consumerId, sha256).getBytes(StandardCharsets.UTF_8), claimed);
     }
 
-    private String binding(String tokenId, String keySha256) {
+    /** Without the id of a consumer, it is that of release 0.4.0. */
+    private String binding(String tokenId, String consumerId, String keySha256) {
         Mac mac = Sha256.hmac(bindingSecret);
-        return base64(Arrays.copyOf(mac.doFinal((keySha256 + tokenId).getBytes(StandardCharsets.UTF_8)), ID_BYTES));
+        return base64(Arrays.copyOf(
+                mac.doFinal((keySha256 + tokenId + consumerId).getBytes(StandardCharsets.UTF_8)), ID_BYTES));
     }
 
     private static String random(int length) {

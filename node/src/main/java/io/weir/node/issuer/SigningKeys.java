@@ -28,9 +28,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -116,9 +116,9 @@ public final class SigningKeys implements OwnIssuer {
     }
 
     @Override
-    public Predicate<String> issuedFor(Map<String, Object> claims) {
+    public BiPredicate<String, String> issuedFor(Map<String, Object> claims) {
         Signer current = signer;
-        return current == null ? sha256 -> false : current.issuedFor(claims);
+        return current == null ? (consumerId, sha256) -> false : current.issuedFor(claims);
     }
 
     long seconds() {

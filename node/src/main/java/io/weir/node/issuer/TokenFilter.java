@@ -103,7 +103,7 @@ final class TokenFilter implements Filter {
                 String scope = request.grantedScope(identity.scopes());
                 List<String> audience = request.grantedAudience(endpoint.audience());
                 Signer.Subject subject = new Signer.Subject(
-                        identity.consumer().name(),
+                        identity.consumer().key(),
                         Sha256.hex(secret),
                         identity.lifetime().endMillis() / 1_000,
                         scope,

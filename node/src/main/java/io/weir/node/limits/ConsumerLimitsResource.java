@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -8,6 +9,7 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -34,13 +37,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class ConsumerLimitsResource implements AdminExtension {
     private static final int MAX_PAIRS = 200;
 
-    private record Bucket(String consumer, Policy.RateLimit policy, List<String> key) {}
+    private record Bucket(String consumer, Policy.RateLimit policy, List<String> key, String keyText) {}
 
     private final LimitQuery limits;
     private final ClusterUsage usage;
     private final StoredConsumers stored;
+    private final ConsumerKeys keys;
 
-    public ConsumerLimitsResource(LimitQuery limits, ClusterUsage usage, StoredConsumers stored) {
+    public ConsumerLimitsResource(LimitQuery limits, ClusterUsage usage, StoredConsumers stored, ConsumerKeys keys) {
+        this.keys = keys;
         this.stored = stored;
         this.limits = limits;
         this.usage = usage;
@@ -81,6 +86,10 @@ public final class ConsumerLimitsResource implements AdminExtension {
         Set<Bucket> buckets = new LinkedHashSet<>();
         rows.map(UsageReport.Row::key).forEach(values -> {
             String consumer = values.getOrDefault("consumer", "");
+            String consumerKey = keys.of(consumer);
+            if (!Consumer.nameOf(consumerKey).equals(consumer)) {
+                return; // a former consumer of the name sends no more requests
+            }
             String plan =
                     stored.find(consumer).map(own -> own.plan().orElse("")).orElse(plans.getOrDefault(consumer, ""));
             for (Policy policy : document.policies()) {
@@ -95,7 +104,10 @@ public final class ConsumerLimitsResource implements AdminExtension {
                         buckets.add(new Bucket(
                                 consumer,
                                 limit.forPlan(plan),
-                                kinds.stream().map(values::get).toList()));
+                                kinds.stream()
+                                        .map(kind -> kind.equals("consumer") ? consumerKey : values.get(kind))
+                                        .toList(),
+                                kinds.stream().map(values::get).collect(Collectors.joining(","))));
                     }
                 }
             }
@@ -111,7 +123,7 @@ public final class ConsumerLimitsResource implements AdminExtension {
             byte[] key = CombinedKey.of(bucket.key.stream()
                     .map(text -> text.getBytes(StandardCharsets.UTF_8))
                     .toList());
-            done = done.thenCompose(before -> limits.limit(bucket.policy, key, String.join(",", bucket.key)))
+            done = done.thenCompose(before -> limits.limit(bucket.policy, key, bucket.keyText))
                     .thenApply(view -> uses.add(new LimitView.Use(bucket.consumer, used(view), view)));
         }
         return done.thenApply(all -> new LimitView.OfConsumers(uses.stream()

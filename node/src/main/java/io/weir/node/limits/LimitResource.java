@@ -96,8 +96,11 @@ public final class LimitResource implements AdminExtension {
                 .orElse(policy);
     }
 
-    /** Converts a key entered by an operator to the bytes that requests are counted under. */
-    /** The key that an operator has written as text. */
+    /**
+     * Converts a key entered by an operator to the bytes that requests are counted under.
+     *
+     * @param consumers the stored ones first, because they replace configured ones of their names
+     */
     public static byte[] limitKey(List<RequestKey> keys, String text, List<Consumer> consumers) {
 
         String[] values = split(text, keys);
@@ -137,15 +140,17 @@ public final class LimitResource implements AdminExtension {
                                 "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
             // Anonymous clients are counted by address.
             case CONSUMER ->
-                consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
-                        ? plain
-                        : address(text)
-                                .orElseThrow(() -> AdminException.unknown(
-                                        "key",
-                                        "consumer",
-                                        text,
-                                        consumers.stream().map(Consumer::name),
-                                        "a consumer's name, or the address of an anonymous client"));
+                consumers.stream()
+                        .filter(consumer -> consumer.name().equals(text))
+                        .findFirst()
+                        .map(consumer -> consumer.key().getBytes(StandardCharsets.UTF_8))
+                        .or(() -> address(text))
+                        .orElseThrow(() -> AdminException.unknown(
+                                "key",
+                                "consumer",
+                                text,
+                                consumers.stream().map(Consumer::name),
+                                "a consumer's name, or the address of an anonymous client"));
         };
     }
 

@@ -6,6 +6,7 @@ import io.weir.config.parse.RateLimitReader;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.NodeModule;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.state.Limiter.Limiters;
@@ -70,6 +71,6 @@ public final class RateLimitModule implements NodeModule {
         StoredConsumers stored = node.get(StoredConsumers.class);
         return List.of(
                 new LimitResource(config, limits, stored),
-                new ConsumerLimitsResource(limits, node.get(ClusterUsage.class), stored));
+                new ConsumerLimitsResource(limits, node.get(ClusterUsage.class), stored, node.get(ConsumerKeys.class)));
     }
 }

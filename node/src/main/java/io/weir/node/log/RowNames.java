@@ -29,7 +29,21 @@ public final class RowNames {
     public static String bounded(String name) {
         return name.length() <= MAX_BYTES / 3 || name.getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES
                 ? plain(name)
-                : plain(start(name)) + '…' + Sha256.hex(name).substring(0, 32);
+                : shortened(name);
+    }
+
+    /** Like {@link #bounded}, for the second name of a key whose first one is up to 14 bytes longer than such a name. */
+    public static String boundedAfter(String first, String name) {
+        String bounded = bounded(name);
+        return first.length() + bounded.length() <= 2 * MAX_BYTES / 3
+                        || (first + bounded).getBytes(StandardCharsets.UTF_8).length <= 2 * MAX_BYTES
+                ? bounded
+                : shortened(name);
+    }
+
+    /** At most 235 bytes. */
+    private static String shortened(String name) {
+        return plain(start(name)) + '…' + Sha256.hex(name).substring(0, 32);
     }
 
     private static String plain(String name) {

@@ -106,7 +106,7 @@ final class McpFilter implements Filter {
             exchange.onEnd(() -> {
                 ConsumerPlan consumer = exchange.consumer();
                 if (exchange.timesSent() > 0) {
-                    spending.add(consumer == null ? "" : consumer.name(), Spending.TOOL + tool, ONE_CALL);
+                    spending.add(consumer == null ? "" : consumer.key(), Spending.TOOL + tool, ONE_CALL);
                 }
             });
         }

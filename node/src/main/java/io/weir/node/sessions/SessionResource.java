@@ -1,5 +1,7 @@
 package io.weir.node.sessions;
 
+import io.weir.config.model.Consumer;
+import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.admin.AdminException;
@@ -10,12 +12,14 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -31,8 +35,10 @@ public final class SessionResource implements AdminExtension {
 
     private final ConfigService config;
     private final SessionQuery sessions;
+    private final ConsumerKeys consumers;
 
-    public SessionResource(ConfigService config, SessionQuery sessions) {
+    public SessionResource(ConfigService config, SessionQuery sessions, ConsumerKeys consumers) {
+        this.consumers = consumers;
         this.config = config;
         this.sessions = sessions;
     }
@@ -62,17 +68,23 @@ public final class SessionResource implements AdminExtension {
      * Redacts learned sessions. A key from a header, cookie or query parameter is often enough to impersonate the client, so
      * only a prefix of its SHA-256 is shown.
      */
-    private static SessionsView redacted(Upstream upstream, SessionsView whole) {
-        boolean plain = upstream.sticky().orElse(null) instanceof Sticky.Learned learned
-                && !learned.key().mayBeSecret();
-        return plain
-                ? whole
-                : new SessionsView(
-                        whole.upstream(),
-                        whole.count(),
-                        whole.sessions().stream()
-                                .map(session -> new SessionsView.Session(digest(session.key()), session.endpoint()))
-                                .toList());
+    private SessionsView redacted(Upstream upstream, SessionsView whole) {
+        UnaryOperator<String> shown = upstream.sticky().orElse(null) instanceof Sticky.Learned learned
+                        && !learned.key().mayBeSecret()
+                ? (learned.key().kind() == RequestKey.Kind.CONSUMER ? this::consumer : UnaryOperator.identity())
+                : SessionResource::digest;
+        return new SessionsView(
+                whole.upstream(),
+                whole.count(),
+                whole.sessions().stream()
+                        .map(session -> new SessionsView.Session(shown.apply(session.key()), session.endpoint()))
+                        .toList());
+    }
+
+    /** The key of a session has one character for each byte. Those of anonymous clients are addresses, and mostly no UTF-8. */
+    private String consumer(String key) {
+        String text = new String(key.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        return text.indexOf('\ufffd') < 0 || !Consumer.idOf(text).isEmpty() ? consumers.label(text) : key;
     }
 
     private static String digest(String key) {

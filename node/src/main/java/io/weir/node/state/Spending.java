@@ -7,6 +7,7 @@ public interface Spending {
     /** Calls of MCP tools are counted under this prefix and their name. */
     String TOOL = "tool:";
 
+    /** @param consumer its key; empty without one */
     void add(String consumer, String model, Spend spend);
 
     /**

@@ -76,8 +76,8 @@ final class VersionCallerTracker implements VersionCallers {
 
         /** Null if the caller limit is reached. */
         @Nullable
-        CallerStats consumer(String name) {
-            return line(consumers, name, key -> new CallerStats(version, Kind.CONSUMER, key));
+        CallerStats consumer(String consumerKey) {
+            return line(consumers, consumerKey, key -> new CallerStats(version, Kind.CONSUMER, key));
         }
 
         /** @param network from {@link ClientNetwork} */

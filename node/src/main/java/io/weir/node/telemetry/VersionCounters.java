@@ -44,7 +44,7 @@ final class VersionCounters {
     void add(ExchangeRecord exchange) {
         ConsumerPlan consumer = exchange.consumer;
         if (consumer != null) {
-            CallerCounter known = consumers.get(consumer.name());
+            CallerCounter known = consumers.get(consumer.key());
             (known == null ? learn(consumer) : known).add();
             callerTracker.counted();
             return;
@@ -59,7 +59,7 @@ final class VersionCounters {
     }
 
     private CallerCounter learn(ConsumerPlan consumer) {
-        CallerStats caller = page.consumer(consumer.name());
+        CallerStats caller = page.consumer(consumer.key());
         if (caller == null) {
             CallerCounter known = otherConsumers;
             CallerCounter other = known == null ? tally(SeriesTable.OTHER, page.otherConsumers()) : known;
@@ -76,7 +76,7 @@ final class VersionCounters {
                         label)
                 != null;
         CallerCounter tally = tally(own ? label : SeriesTable.OTHER, caller);
-        consumers.put(consumer.name(), tally);
+        consumers.put(consumer.key(), tally);
         return tally;
     }
 

@@ -3,6 +3,7 @@ package io.weir.node.usage;
 import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.RowNames;
@@ -57,6 +58,7 @@ public final class ClusterSpending implements Spending, SpendReports {
     private static final int COST = 4;
 
     private final ClusterLog log;
+    private final ConsumerKeys keys;
     private final InstantSource clock;
     private final OnDemandTask timer;
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
@@ -69,7 +71,8 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     private record Place(String table, String key) {}
 
-    public ClusterSpending(ActorSystem<?> system, InstantSource clock) {
+    public ClusterSpending(ActorSystem<?> system, ConsumerKeys keys, InstantSource clock) {
+        this.keys = keys;
         this.clock = clock;
         log = ClusterLog.get(system);
         timer = Periodic.onDemand(system, "spending", INTERVAL, this::flush);
@@ -95,7 +98,8 @@ public final class ClusterSpending implements Spending, SpendReports {
     }
 
     private static String subject(String consumer, String model) {
-        return RowNames.bounded(consumer) + '\0' + RowNames.bounded(model);
+        String first = ConsumerKeys.inRow(consumer);
+        return first + '\0' + RowNames.boundedAfter(first, model);
     }
 
     /** In the order of time. */
@@ -179,8 +183,7 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     @Override
     public CompletionStage<SpendReport> report(Query query) {
-        String prefix =
-                query.consumer().map(name -> RowNames.bounded(name) + '\0').orElse(RowNames.start(query.prefix()));
+        String prefix = query.consumer().map(name -> subject(keys.of(name), "")).orElse(RowNames.start(query.prefix()));
         Map<List<String>, long[]> groups = new HashMap<>();
         long[] total = new long[WIDTH];
         CompletionStage<?> all = CompletableFuture.completedFuture(null);
@@ -188,7 +191,10 @@ public final class ClusterSpending implements Spending, SpendReports {
             String table = days(day);
             all = all.thenCompose(done -> read(table, prefix, bytes(prefix), row -> {
                 String[] names = new String(row.key(), StandardCharsets.UTF_8).split("\0", -1);
-                if (query.model().map(RowNames::bounded).orElse(names[1]).equals(names[1])) {
+                if (query.model()
+                        .map(model -> RowNames.boundedAfter(names[0], model))
+                        .orElse(names[1])
+                        .equals(names[1])) {
                     long[] counts = Row.columns(row.value(), WIDTH);
                     List<String> group = List.of(query.byConsumer() ? names[0] : "", query.byModel() ? names[1] : "");
                     add(groups.computeIfAbsent(group, absent -> new long[WIDTH]), counts);
@@ -211,14 +217,17 @@ public final class ClusterSpending implements Spending, SpendReports {
                                         group -> -group.getValue()[COST])
                                 .thenComparing(group -> group.getKey().toString()))
                         .limit(query.top())
-                        .map(group -> row(group.getKey().get(0), group.getKey().get(1), group.getValue()))
+                        .map(group -> row(
+                                keys.label(group.getKey().get(0)),
+                                group.getKey().get(1),
+                                group.getValue()))
                         .toList(),
                 Math.max(0, groups.size() - query.top())));
     }
 
     @Override
     public CompletionStage<SpendReport.Row> since(Instant start, String consumer, String model) {
-        String prefix = subject(consumer, model) + '\0';
+        String prefix = subject(keys.of(consumer), model) + '\0';
         long first = start.getEpochSecond() / DAY_SECONDS;
         long[] total = new long[WIDTH];
         Consumer<Row> sum = row -> add(total, Row.columns(row.value(), WIDTH));

@@ -3,6 +3,7 @@ package io.weir.node.usage;
 import io.weir.config.model.EnumNames;
 import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.RowNames;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.Metrics;
@@ -21,10 +22,12 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +38,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The requests of all nodes over time: counts, stores and copies them, and answers queries. Thread-safe, never blocks. */
+/** The requests of all nodes over time: counts, stores and copies them, and answers queries. Counts are kept under the keys of consumers;
+ * queries and reports have their names. Thread-safe, never blocks. */
 public final class ClusterUsage implements AutoCloseable {
     private static final NodeCalls.Topic<Tap, byte[]> LIVE =
             new NodeCalls.Topic<>("usage-live", Tap.class, byte[].class);
@@ -76,6 +80,7 @@ public final class ClusterUsage implements AutoCloseable {
             new OnDemandTask("usage-daily", WRITE_DAILY, counting.scheduler(), this::writeDaily);
     private final Function<Query, CompletionStage<UsageReport>> complete;
     private final Function<Query, CompletionStage<UsageReport>> stored;
+    private final ConsumerKeys consumerKeys;
     private final NodeCalls calls;
     private final InstantSource clock;
     private volatile boolean started;
@@ -215,12 +220,19 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Without a log, and so without daily counts. */
     public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
-        this(folder, maxBytes, calls, clock, Optional.empty());
+        this(folder, maxBytes, calls, clock, Optional.empty(), ConsumerKeys.NONE);
     }
 
     /** Answers other nodes at once; periodic work begins with {@link #start}. */
-    public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock, Optional<DailyUsage> daily)
+    public ClusterUsage(
+            Path folder,
+            long maxBytes,
+            NodeCalls calls,
+            InstantSource clock,
+            Optional<DailyUsage> daily,
+            ConsumerKeys consumerKeys)
             throws IOException {
+        this.consumerKeys = consumerKeys;
         this.daily = daily;
         calls.serve(FLUSH, any -> flushDaily());
         this.calls = calls;
@@ -289,7 +301,7 @@ public final class ClusterUsage implements AutoCloseable {
     /** The use of a consumer's API keys in that period. */
     public CompletionStage<KeyUses> keys(String consumer, Duration period) {
         LocalDate from = LocalDate.ofInstant(clock.instant().minus(period), ZoneOffset.UTC);
-        return daily.map(days -> flushAll().thenCompose(missing -> days.keys(consumer, from)
+        return daily.map(days -> flushAll().thenCompose(missing -> days.keys(consumerKeys.of(consumer), from)
                         .thenApply(uses -> new KeyUses(uses, missing))))
                 .orElseGet(() -> CompletableFuture.completedFuture(new KeyUses(Map.of(), List.of())));
     }
@@ -299,9 +311,16 @@ public final class ClusterUsage implements AutoCloseable {
         if (daily.isEmpty()) {
             return CompletableFuture.completedFuture(new DailyUsage.History(Map.of(), Map.of()));
         }
+        String key = consumerKeys.of(consumer);
         return flush
-                ? flushAll().thenCompose(missing -> daily.get().history(consumer, from))
-                : daily.get().history(consumer, from);
+                ? flushAll().thenCompose(missing -> daily.get().history(key, from))
+                : daily.get().history(key, from);
+    }
+
+    /** Those of these keys of consumers that have daily counts. */
+    public CompletionStage<Set<String>> withRequests(List<String> keys) {
+        return daily.map(days -> flushAll().thenCompose(missing -> days.withRequests(keys)))
+                .orElseGet(() -> CompletableFuture.completedFuture(Set.of()));
     }
 
     /** See {@link DailyUsage#page}. The first page includes every request that had ended before the call. */
@@ -311,10 +330,10 @@ public final class ClusterUsage implements AutoCloseable {
                     new ConsumerUsage(from.toString(), to.toString(), List.of(), "", List.of(), List.of()));
         }
         if (!after.isEmpty()) {
-            return daily.get().page(from, to, prefix, after, limit);
+            return daily.get().page(from, to, prefix, after, limit, consumerKeys::label);
         }
         return flushAll().thenCompose(missing -> daily.get()
-                .page(from, to, prefix, after, limit)
+                .page(from, to, prefix, after, limit, consumerKeys::label)
                 .thenCombine(
                         crashes.ofAllNodes(),
                         (page, all) -> page.with(
@@ -376,7 +395,23 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Includes every request that had ended before the call, and has stored them on all core nodes that are not missing. */
     public CompletionStage<UsageReport> report(Query query) {
-        return complete.apply(query);
+        return complete.apply(withKeys(query)).thenApply(this::withNames);
+    }
+
+    private Query withKeys(Query query) {
+        return new Query(query.from, query.to, withKeys(query.selection), query.step, query.compare, query.zone);
+    }
+
+    private Selection withKeys(Selection selection) {
+        Map<Dimension, String> where = new HashMap<>(selection.where);
+        where.computeIfPresent(Dimension.CONSUMER, (dimension, name) -> consumerKeys.of(name));
+        return new Selection(selection.by, where, selection.sort, selection.top);
+    }
+
+    private UsageReport withNames(UsageReport report) {
+        Map<String, String> labels = new HashMap<>();
+        return report.withValues(
+                EnumNames.of(Dimension.CONSUMER), key -> labels.computeIfAbsent(key, consumerKeys::label));
     }
 
     /** As {@link #report}, with the crashes that may have lowered it. */
@@ -453,7 +488,7 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** From the copy of one core node, which is some seconds behind. */
     public CompletionStage<UsageReport> stored(Query query) {
-        return stored.apply(query);
+        return stored.apply(withKeys(query)).thenApply(this::withNames);
     }
 
     private UsageReport read(Query query, List<String> missing) throws IOException {
@@ -530,12 +565,12 @@ public final class ClusterUsage implements AutoCloseable {
         Instant from = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         return calls.callAll(LIVE, new Tap(length.toMillis(), own), length.plusSeconds(2))
                 .thenCompose(replies -> reports.call(() -> {
-                    UsageGroups groups = new UsageGroups(selection);
+                    UsageGroups groups = new UsageGroups(withKeys(selection));
                     for (byte[] table : replies.byNode().values()) {
                         groups.add(UsageGroups.NO_TIME, from.getEpochSecond(), table);
                     }
-                    return groups.report(
-                            from, from.plus(length), Optional.empty(), Optional.empty(), replies.missing());
+                    return withNames(groups.report(
+                            from, from.plus(length), Optional.empty(), Optional.empty(), replies.missing()));
                 }));
     }
 

@@ -1,6 +1,8 @@
 package io.weir.node.usage;
 
+import io.weir.config.model.Consumer;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -21,15 +23,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The exact counts of each consumer and key for each UTC day, in tables of the log. The tables of {@link UsageStore} merge rare
- * consumers; these do not, and have no other dimension. Thread-safe, never blocks.
+ * consumers; these do not, and have no other dimension. Consumers are given by their keys. Thread-safe, never blocks.
  */
 public final class DailyUsage {
     /** Two whole months, and time to write the bills. */
@@ -184,7 +189,8 @@ public final class DailyUsage {
 
     /** The rows of a consumer are neighbours, because names have no zero byte. Longer ones than a row allows end in a hash. */
     private static byte[] key(String consumer, String key) {
-        return (RowNames.bounded(consumer) + '\0' + RowNames.bounded(key)).getBytes(StandardCharsets.UTF_8);
+        String first = ConsumerKeys.inRow(consumer);
+        return (first + '\0' + RowNames.boundedAfter(first, key)).getBytes(StandardCharsets.UTF_8);
     }
 
     private static String consumer(Row row) {
@@ -198,13 +204,15 @@ public final class DailyUsage {
     }
 
     /**
-     * The sums of the days from {@code from} up to {@code to}, for the next consumers by name.
+     * The sums of the days from {@code from} up to {@code to}, for the next names. A page has all consumers that have had one of its names.
      *
      * @param after the last name of the previous page; empty for the first
+     * @param label from the key of a consumer to the text in its row
      */
-    CompletionStage<ConsumerUsage> page(LocalDate from, LocalDate to, String prefix, String after, int limit) {
+    CompletionStage<ConsumerUsage> page(
+            LocalDate from, LocalDate to, String prefix, String after, int limit, UnaryOperator<String> label) {
         byte[] first = prefix.getBytes(StandardCharsets.UTF_8);
-        byte[] next = (after + '\1').getBytes(StandardCharsets.UTF_8);
+        byte[] next = (after + ' ').getBytes(StandardCharsets.UTF_8);
         Page page = new Page(first, limit);
         return days(from, to)
                 .thenCompose(days -> {
@@ -215,7 +223,7 @@ public final class DailyUsage {
                     }
                     return all;
                 })
-                .thenApply(done -> page.report(from, to));
+                .thenApply(done -> page.report(from, to, label));
     }
 
     private CompletionStage<List<Long>> days(LocalDate from, LocalDate to) {
@@ -236,9 +244,11 @@ public final class DailyUsage {
                         : CompletableFuture.completedFuture(null));
     }
 
-    /** The first consumers of all days that were read so far, and one more. */
+    /** The first names of all days that were read so far, and one more. */
     private static final class Page {
-        private final NavigableMap<String, long[]> sums = new TreeMap<>(RowNames.ORDER);
+        /** By name, and then by the consumer's key. */
+        private final NavigableMap<String, Map<String, long[]>> sums = new TreeMap<>(RowNames.ORDER);
+
         private final byte[] prefix;
         private final int limit;
 
@@ -248,23 +258,36 @@ public final class DailyUsage {
         }
 
         boolean add(Row row) {
-            String name = consumer(row);
+            String consumer = consumer(row);
+            String name = upToControlCharacter(consumer);
             if (!row.startsWith(prefix) || sums.size() > limit && RowNames.ORDER.compare(name, sums.lastKey()) > 0) {
                 return false;
             }
-            sums.merge(name, Row.columns(row.value(), WIDTH), DailyUsage::sum);
+            sums.computeIfAbsent(name, any -> new TreeMap<>())
+                    .merge(consumer, Row.columns(row.value(), WIDTH), DailyUsage::sum);
             if (sums.size() > limit + 1) {
                 sums.pollLastEntry();
             }
             return true;
         }
 
-        ConsumerUsage report(LocalDate from, LocalDate to) {
-            List<ConsumerUsage.Row> rows = sums.entrySet().stream()
+        /** The keys with the same result are neighbours, and come before that result with a space. */
+        private static String upToControlCharacter(String key) {
+            for (int i = 1; i < key.length(); i++) {
+                if (key.charAt(i) < ' ') {
+                    return key.substring(0, i);
+                }
+            }
+            return key;
+        }
+
+        ConsumerUsage report(LocalDate from, LocalDate to, UnaryOperator<String> label) {
+            List<ConsumerUsage.Row> rows = sums.values().stream()
                     .limit(limit)
-                    .map(sum -> row(sum.getKey(), sum.getValue()))
+                    .flatMap(ofName -> ofName.entrySet().stream())
+                    .map(sum -> row(label.apply(sum.getKey()), sum.getValue()))
                     .toList();
-            String next = sums.size() > limit ? rows.get(limit - 1).consumer() : "";
+            String next = sums.size() > limit ? Objects.requireNonNull(sums.lowerKey(sums.lastKey())) : "";
             return new ConsumerUsage(from.toString(), to.toString(), rows, next, List.of(), List.of());
         }
 
@@ -299,9 +322,36 @@ public final class DailyUsage {
                         .toArray(CompletableFuture<?>[]::new)))
                 .thenApply(done -> {
                     Map<LocalDate, ConsumerUsage.Row> days = new TreeMap<>();
-                    sums.forEach((day, sum) -> days.put(LocalDate.ofEpochDay(day), Page.row(consumer, sum)));
+                    sums.forEach((day, sum) ->
+                            days.put(LocalDate.ofEpochDay(day), Page.row(Consumer.nameOf(consumer), sum)));
                     return new History(days, uses);
                 });
+    }
+
+    /** Those of the consumers that have requests on a day that is kept. Reads one row for each day and consumer at most. */
+    CompletionStage<Set<String>> withRequests(List<String> consumers) {
+        Set<String> found = ConcurrentHashMap.newKeySet();
+        return days(keptSince(), LocalDate.MAX).thenCompose(days -> {
+            CompletionStage<?> all = CompletableFuture.completedFuture(found);
+            for (long day : days) {
+                all = all.thenCompose(done -> CompletableFuture.allOf(consumers.stream()
+                        .filter(consumer -> !found.contains(consumer))
+                        .map(consumer -> noteIfCounted(day, consumer, found))
+                        .toArray(CompletableFuture<?>[]::new)));
+            }
+            return all.thenApply(done -> found);
+        });
+    }
+
+    private CompletableFuture<Void> noteIfCounted(long day, String consumer, Set<String> found) {
+        byte[] prefix = key(consumer, "");
+        return log.scan(table(day), prefix, 1)
+                .thenAccept(rows -> {
+                    if (!rows.isEmpty() && rows.get(0).startsWith(prefix)) {
+                        found.add(consumer);
+                    }
+                })
+                .toCompletableFuture();
     }
 
     /** The use of a consumer's API keys since that day, by their names. */

@@ -105,7 +105,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
                         ? route.targets().upstreams()[0].name()
                         : status >= 500 && exchange.upstream != null ? exchange.upstream : "";
         texts[at + 3] = endpoint == null ? "" : endpoint.id();
-        texts[at + 4] = exchange.consumer == null ? "" : exchange.consumer.name();
+        texts[at + 4] = exchange.consumer == null ? "" : exchange.consumer.key();
         texts[at + 5] = exchange.head == null ? "" : exchange.head.method().name();
         texts[at + 6] = exchange.stalled ? "" : CLASSES[Math.min(5, status / 100)];
         texts[at + 7] = exchange.apiKey == null ? "" : exchange.apiKey;
@@ -119,7 +119,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
             int slot = (int) (position % CHUNK);
             String[] texts = reading.texts;
             int at = slot * Chunk.TEXTS;
-            String consumer = texts[at + 4].length() > MAX_CONSUMER_LENGTH ? OTHER : texts[at + 4];
+            String consumer = isTooLong(texts[at + 4]) ? OTHER : texts[at + 4];
             UsageTable.Key key = new UsageTable.Key(
                     texts[at],
                     texts[at + 1],
@@ -148,6 +148,11 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
             }
         }
         read = end;
+    }
+
+    private static boolean isTooLong(String consumer) {
+        return consumer.length() > MAX_CONSUMER_LENGTH
+                && io.weir.config.model.Consumer.nameOf(consumer).length() > MAX_CONSUMER_LENGTH;
     }
 
     long dropped() {

@@ -12,6 +12,7 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.versions.TrafficService.NodeTraffic;
@@ -45,9 +46,12 @@ public final class VersionResource implements AdminExtension {
     private final ConfigService config;
     private final TrafficService traffic;
     private final ClusterUsage usage;
+    private final ConsumerKeys keys;
     private final InstantSource clock;
 
-    public VersionResource(ConfigService config, TrafficService traffic, ClusterUsage usage, InstantSource clock) {
+    public VersionResource(
+            ConfigService config, TrafficService traffic, ClusterUsage usage, ConsumerKeys keys, InstantSource clock) {
+        this.keys = keys;
         this.usage = usage;
         this.clock = clock;
         this.config = config;
@@ -97,7 +101,7 @@ public final class VersionResource implements AdminExtension {
     /** The usage of an API by version and consumer. */
     private record Stored(UsageReport hour, UsageReport day, UsageReport total) {}
 
-    private static VersionsReport report(Api api, long revision, Traffic traffic, Stored stored) {
+    private VersionsReport report(Api api, long revision, Traffic traffic, Stored stored) {
         return new VersionsReport(
                 api.name(),
                 revision,
@@ -111,15 +115,16 @@ public final class VersionResource implements AdminExtension {
     }
 
     /** Counts come from the stored usage. Only the networks of callers without a consumer come from the memory of the nodes. */
-    private static VersionsReport.Version version(Api api, Api.Version version, Traffic traffic, Stored stored) {
+    private VersionsReport.Version version(Api api, Api.Version version, Traffic traffic, Stored stored) {
         Map<String, Sum> callers = new LinkedHashMap<>();
         Sum all = new Sum(VersionCallers.Kind.OTHER, "");
         String name = api.name() + "/" + version.name();
         for (NodeTraffic node : traffic.nodes()) {
             for (VersionCallers.Caller caller : node.callers()) {
                 if (caller.version().equals(name)) {
-                    callers.computeIfAbsent(
-                                    caller.kind() + " " + caller.name(), key -> new Sum(caller.kind(), caller.name()))
+                    String label =
+                            caller.kind() == VersionCallers.Kind.CONSUMER ? keys.label(caller.name()) : caller.name();
+                    callers.computeIfAbsent(caller.kind() + " " + label, key -> new Sum(caller.kind(), label))
                             .add(node.node(), caller);
                 }
             }

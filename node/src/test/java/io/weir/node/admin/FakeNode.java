@@ -13,6 +13,7 @@ import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.concurrency.decide.GateTable;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.discovery.RegistrationService;
@@ -148,6 +149,9 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                         .with(ClusterUsage.class, usage)
                         .with(MaintenanceService.class, maintenance)
                         .with(HoldService.class, new FakeHolds())
+                        .with(ConsumerKeys.class, new ConsumerKeys(consumers.consumers(), () -> config.live()
+                                .document()
+                                .consumers()))
                         .with(StoredConsumers.class, consumers.consumers()),
                 () -> FormerRoutes.NONE,
                 this,

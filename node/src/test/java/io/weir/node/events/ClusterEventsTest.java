@@ -91,7 +91,7 @@ class ClusterEventsTest {
             events.start(log::caughtUp);
             ConsumerStore store = new ConsumerStore(
                     stored,
-                    ConsumerStore.Log.of(log),
+                    ConsumerStore.Log.of(log, () -> true),
                     () -> snapshots.current().document().consumers(),
                     key -> Optional.empty(),
                     ForkJoinPool.commonPool());

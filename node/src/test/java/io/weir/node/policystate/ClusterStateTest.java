@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
@@ -155,7 +156,7 @@ class ClusterStateTest {
     void spendingOfAllNodesIsSummedByConsumerModelAndMinute() {
         Instant start = now;
         List<ClusterSpending> all = IntStream.range(0, 2)
-                .mapToObj(node -> new ClusterSpending(cluster.system(node), () -> start))
+                .mapToObj(node -> new ClusterSpending(cluster.system(node), ConsumerKeys.NONE, () -> start))
                 .toList();
         all.get(0).add("acme", "large", new Spending.Spend(1, 10, 4, 5, 1_500_000, 0));
         all.get(1).add("acme", "small", new Spending.Spend(1, 1, 0, 1, 7, 1));

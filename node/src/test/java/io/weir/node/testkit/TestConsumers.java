@@ -28,6 +28,14 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
     private final AtomicLong version = new AtomicLong();
     public final StoredConsumers stored = new StoredConsumers(() -> this, version::get);
 
+    /** False stands for a cluster with a node of release 0.4.0. */
+    public volatile boolean allReadIds = true;
+
+    @Override
+    public boolean allReadIds() {
+        return allReadIds;
+    }
+
     public ConsumerStore store(Supplier<List<Consumer>> configured) {
         return new ConsumerStore(stored, this, configured, VerificationKey::problem, ForkJoinPool.commonPool());
     }

@@ -1,8 +1,10 @@
 package io.weir.protocol.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,13 @@ public record UsageReport(
 
     public UsageReport withUnknown(List<String> names) {
         return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, names, crashes);
+    }
+
+    /** A copy in whose rows the values of one dimension are replaced. */
+    public UsageReport withValues(String dimension, UnaryOperator<String> replacement) {
+        List<Row> replaced =
+                rows.stream().map(row -> row.withValue(dimension, replacement)).toList();
+        return new UsageReport(from, to, total, previous, replaced, moreRows, merged, missing, unknown, crashes);
     }
 
     public UsageReport withCrashes(List<Crash> found) {
@@ -86,5 +95,14 @@ public record UsageReport(
             Map<String, String> key,
             Figures figures,
             @Nullable Figures previous,
-            @Nullable String last) {}
+            @Nullable String last) {
+        private Row withValue(String dimension, UnaryOperator<String> replacement) {
+            if (!key.containsKey(dimension)) {
+                return this;
+            }
+            Map<String, String> values = new LinkedHashMap<>(key);
+            values.computeIfPresent(dimension, (same, value) -> replacement.apply(value));
+            return new Row(time, values, figures, previous, last);
+        }
+    }
 }

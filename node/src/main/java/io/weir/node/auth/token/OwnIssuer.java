@@ -4,7 +4,7 @@ import io.weir.config.model.TokenIssuer;
 import java.security.PublicKey;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /** A token endpoint of this cluster, as needed to verify its tokens. Thread-safe, never blocks. */
 public interface OwnIssuer {
@@ -20,6 +20,6 @@ public interface OwnIssuer {
     /** Completes when this node has all keys that were made before the call. Fails without a majority. */
     CompletionStage<?> catchUp();
 
-    /** Tests whether a token with these claims was issued for the API key with a given SHA-256, in hex. */
-    Predicate<String> issuedFor(Map<String, Object> claims);
+    /** Tests whether a token with these claims was issued for a consumer's id, which may be empty, and the SHA-256 of an API key, in hex. */
+    BiPredicate<String, String> issuedFor(Map<String, Object> claims);
 }
