@@ -68,6 +68,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
         if (!differs(preview)) {
             return call.show(preview, () -> call.terminal().note("No changes."));
         }
+        noteWarnings(preview);
         // Nodes of earlier releases do not report the field.
         if (preview.has("hiddenValues")
                 ? !preview.path("hiddenValues").isEmpty()
@@ -91,6 +92,11 @@ record Change(Invocation call, String method, String target, Map<String, String>
         }
         approve(preview, actions);
         return apply();
+    }
+
+    /** Some warnings are only in a preview. */
+    private void noteWarnings(JsonNode preview) {
+        preview.path("warnings").forEach(warning -> call.warnOnce(warning.asText()));
     }
 
     /** Asks one question for {@code actions} and the access that the change gives back. */
@@ -126,9 +132,12 @@ record Change(Invocation call, String method, String target, Map<String, String>
 
     /** For the rollback of a pending change, which asks for nothing else. */
     int applyAfterAccessReview() {
-        if (!call.has("dry-run")) {
-            approve(preview(), List.of());
+        if (call.has("dry-run")) {
+            return apply();
         }
+        JsonNode preview = preview();
+        noteWarnings(preview);
+        approve(preview, List.of());
         return apply();
     }
 

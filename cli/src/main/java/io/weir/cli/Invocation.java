@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a command: its checked arguments, its terminal and its connection. */
@@ -16,6 +18,7 @@ final class Invocation {
     private final Terminal terminal;
     private final List<String> operands = new ArrayList<>();
     private final Map<String, List<String>> options = new HashMap<>();
+    private final Set<String> warned = new HashSet<>();
     private @Nullable Api api;
 
     Invocation(Command command, List<String> arguments, Terminal terminal) {
@@ -171,9 +174,16 @@ final class Invocation {
         return show(result, () -> terminal.printLines(Json.yaml(result)));
     }
 
+    /** A change and its preview have many of the same warnings. */
+    void warnOnce(String warning) {
+        if (warned.add(warning)) {
+            terminal.note("warning: " + warning);
+        }
+    }
+
     int warn(JsonNode result) {
         for (JsonNode warning : result.path("warnings")) {
-            terminal.note("warning: " + warning.asText());
+            warnOnce(warning.asText());
         }
         result.path("unknown").forEach(sentence -> terminal.note("weir: " + sentence.asText()));
         if (result.path("missing").isEmpty() && result.path("everywhere").asBoolean(true)) {

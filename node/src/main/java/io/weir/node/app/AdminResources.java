@@ -11,6 +11,7 @@ import io.weir.node.audit.AuditResource;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.backup.BackupResource;
 import io.weir.node.backup.BackupService;
+import io.weir.node.budget.Budgets;
 import io.weir.node.cache.CacheResource;
 import io.weir.node.cache.PurgeService;
 import io.weir.node.certificates.CertificateResource;
@@ -19,6 +20,7 @@ import io.weir.node.cluster.NodeCalls;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.configuration.ConfigChanges;
 import io.weir.node.configuration.ConfigResource;
+import io.weir.node.configuration.InheritedState;
 import io.weir.node.configuration.RouteResource;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.ConsumerResource;
@@ -33,6 +35,7 @@ import io.weir.node.events.EventResource;
 import io.weir.node.explain.ExplainResource;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.UpstreamResource;
+import io.weir.node.limits.LimitQuery;
 import io.weir.node.portal.SignUpResource;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutResource;
@@ -42,6 +45,7 @@ import io.weir.node.state.ExplainService;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.Snapshots;
 import io.weir.node.status.ClusterResource;
@@ -103,7 +107,16 @@ public record AdminResources(
                 system,
                 config,
                 new ConfigChanges.Services(
-                        ports.cluster(), usage, certificates, services.get(RevocationService.class), consumers),
+                        ports.cluster(),
+                        usage,
+                        certificates,
+                        services.get(RevocationService.class),
+                        consumers,
+                        new InheritedState(
+                                services.get(LimitQuery.class),
+                                new Budgets(services.get(PolicyStates.class), clock),
+                                usage,
+                                stored)),
                 blocking);
         List<AdminExtension> all = List.of(
                 configuration,

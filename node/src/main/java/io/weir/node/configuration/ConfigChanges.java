@@ -86,7 +86,8 @@ public final class ConfigChanges {
             ClusterUsage usage,
             CertificateService certificates,
             RevocationService revocations,
-            ConsumerStore consumers) {}
+            ConsumerStore consumers,
+            InheritedState inherited) {}
 
     ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking) {
         this.ports = ports;
@@ -395,6 +396,17 @@ public final class ConfigChanges {
         return value -> revocations.find(revocations.idOf(kind, value)).isPresent();
     }
 
+    /** Blocks in a dry run. */
+    private List<String> warnings(ChangeOptions options, Applied applied) {
+        if (!options.dryRun()) {
+            return applied.warnings();
+        }
+        List<String> inherited = ports.inherited()
+                .warnings(applied.before().document(), applied.after().document())
+                .join();
+        return Stream.concat(applied.warnings().stream(), inherited.stream()).toList();
+    }
+
     private HttpResponse response(AdminRequest call, ChangeOptions options, Applied applied, List<String> missing) {
         List<String> lines =
                 applied.changes().stream().map(ResourceChange::toString).toList();
@@ -412,7 +424,7 @@ public final class ConfigChanges {
                         applied.accepted().hash(),
                         options.dryRun(),
                         lines,
-                        applied.warnings(),
+                        warnings(options, applied),
                         missing,
                         applied.changes().stream().map(ResourceChange::report).toList(),
                         applied.diff(),
