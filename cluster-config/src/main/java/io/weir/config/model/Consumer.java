@@ -38,6 +38,9 @@ public record Consumer(
     /** Separates name and id in a {@link #key}. No consumer's name has it. */
     public static final char ID_SEPARATOR = '\u001f';
 
+    /** In hex digits. An id must differ only from those of the same name. Part of the stored format. */
+    public static final int ID_LENGTH = 12;
+
     /** Whether the consumer of this name has signed up itself. No change of a consumer can alter that, since its name is fixed. */
     public static boolean hasSignedUp(String name) {
         if (name.length() != SIGNED_UP_PREFIX.length() + SIGNED_UP_DIGITS || !name.startsWith(SIGNED_UP_PREFIX)) {
@@ -53,7 +56,26 @@ public record Consumer(
 
     /** What all its counts, balances, stored responses and usage are kept under. Part of the stored format. */
     public String key() {
+        return key(name, id);
+    }
+
+    public static String key(String name, String id) {
         return id.isEmpty() ? name : name + ID_SEPARATOR + id;
+    }
+
+    /** The id in a {@link #key}; empty if it has none. */
+    public static String idOf(String key) {
+        int at = key.indexOf(ID_SEPARATOR);
+        return at > 0 && at == key.length() - ID_LENGTH - 1 && at == key.lastIndexOf(ID_SEPARATOR)
+                ? key.substring(at + 1)
+                : "";
+    }
+
+    /** The name in a {@link #key}. */
+    public static String nameOf(String key) {
+        return idOf(key).isEmpty()
+                ? key.replace("" + ID_SEPARATOR + ID_SEPARATOR, "" + ID_SEPARATOR)
+                : key.substring(0, key.length() - ID_LENGTH - 1);
     }
 
     /** The {@link #key} of a caller that is no consumer, such as the subject of a token. It is never that of a consumer with an id. */

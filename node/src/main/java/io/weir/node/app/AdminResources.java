@@ -11,6 +11,7 @@ import io.weir.node.audit.AuditResource;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.backup.BackupResource;
 import io.weir.node.backup.BackupService;
+import io.weir.node.budget.Budgets;
 import io.weir.node.cache.CacheResource;
 import io.weir.node.cache.PurgeService;
 import io.weir.node.certificates.CertificateResource;
@@ -19,7 +20,9 @@ import io.weir.node.cluster.NodeCalls;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.configuration.ConfigChanges;
 import io.weir.node.configuration.ConfigResource;
+import io.weir.node.configuration.InheritedState;
 import io.weir.node.configuration.RouteResource;
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.ConsumerResource;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
@@ -32,6 +35,7 @@ import io.weir.node.events.EventResource;
 import io.weir.node.explain.ExplainResource;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.UpstreamResource;
+import io.weir.node.limits.LimitQuery;
 import io.weir.node.portal.SignUpResource;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutResource;
@@ -41,6 +45,7 @@ import io.weir.node.state.ExplainService;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.Snapshots;
 import io.weir.node.status.ClusterResource;
@@ -96,23 +101,33 @@ public record AdminResources(
         NodeCalls calls = services.get(NodeCalls.class);
         ClusterUsage usage = services.get(ClusterUsage.class);
         StoredConsumers stored = consumers.consumers();
+        ConsumerKeys keys = services.get(ConsumerKeys.class);
         NameCheck names = new NameCheck(config, usage, stored);
         ConfigResource configuration = new ConfigResource(
                 system,
                 config,
                 new ConfigChanges.Services(
-                        ports.cluster(), usage, certificates, services.get(RevocationService.class), consumers),
+                        ports.cluster(),
+                        usage,
+                        certificates,
+                        services.get(RevocationService.class),
+                        consumers,
+                        new InheritedState(
+                                services.get(LimitQuery.class),
+                                new Budgets(services.get(PolicyStates.class), clock),
+                                usage,
+                                stored)),
                 blocking);
         List<AdminExtension> all = List.of(
                 configuration,
                 new RouteResource(config),
                 new ClusterResource(ports, health),
-                new VersionResource(config, traffic, usage, clock),
+                new VersionResource(config, traffic, usage, keys, clock),
                 new ConsumerResource(system, consumers, config, blocking),
                 new SignUpResource(consumers, blocking),
                 new LoadResource(calls, recent, held),
                 new UpstreamResource(config, health),
-                new SessionResource(config, sessions),
+                new SessionResource(config, sessions, keys),
                 new CacheResource(purges, blocking),
                 new TokenResource(system, ports.tokens(), ports.cluster()),
                 new AuditResource(ports.audit()),
