@@ -125,7 +125,7 @@ final class RouteWarnings {
         return byCounter.entrySet().stream()
                 .map(counter -> "policy \"" + counter.getKey() + "\": subjects with the same name at "
                         + String.join(" and ", counter.getValue())
-                        + " share one count; if they are different callers, set `key: [claim:iss, consumer]`")
+                        + " share one count; if they are different callers, set `key: [\"claim:iss\", consumer]`")
                 .toList();
     }
 

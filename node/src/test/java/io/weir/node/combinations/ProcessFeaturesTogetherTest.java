@@ -1,39 +1,42 @@
 package io.weir.node.combinations;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterAll;
-import io.weir.policy.api.testkit.Await;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.function.BiFunction;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.weir.node.combinations.Gateway.Request;
 import io.weir.node.testkit.ClusterSlot;
-import java.util.stream.Collectors;
-import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.extension.ExtendWith;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.Hashes;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
-import org.junit.jupiter.api.TestInstance;
 import io.weir.node.testkit.TestKey;
-import org.junit.jupiter.params.provider.ValueSource;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
-import com.google.common.util.concurrent.Uninterruptibles;
+import io.weir.policy.api.testkit.Await;
 import java.net.http.HttpResponse;
-import io.weir.node.combinations.Gateway.Request;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Features that once went wrong together, with their right results. Each test has a configuration of its own on one node. */
 @ExtendWith(ClusterSlot.class)
@@ -79,7 +82,8 @@ class ProcessFeaturesTogetherTest {
 
     /** Returns the warnings. */
     private String configure(String rest) {
-        HttpResponse<String> response = gateway.tryConfigure(rest.replace("KEYS", KEYS).replace("PRICES", PRICES));
+        HttpResponse<String> response =
+                gateway.tryConfigure(rest.replace("KEYS", KEYS).replace("PRICES", PRICES));
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return Gateway.json(response.body()).path("warnings").toString();
     }
@@ -91,7 +95,8 @@ class ProcessFeaturesTogetherTest {
 
     private Result send(String person, String line, String body, String... headers) {
         try (WireClient client = gateway.client()) {
-            String mark = gateway.send(client, request(person, line, body, headers)).mark();
+            String mark =
+                    gateway.send(client, request(person, line, body, headers)).mark();
             return new Result(client.answer(), gateway.backends.received(mark));
         }
     }
@@ -132,7 +137,9 @@ class ProcessFeaturesTogetherTest {
             assertThat(again.received).as("a hit for " + target).isEmpty();
         }
         get("ann", "/d?shared");
-        assertThat(get("bob", "/d?shared").received).as("a header that the operator leaves out").isEmpty();
+        assertThat(get("bob", "/d?shared").received)
+                .as("a header that the operator leaves out")
+                .isEmpty();
     }
 
     @Test
@@ -145,8 +152,12 @@ class ProcessFeaturesTogetherTest {
                   - { name: red, authorize: { cel: "request.headers['x-team'] == 'red'" } }
                 routes: [{ name: r, policies: [ask, teams, red], to: app }]
                 """);
-        assertThat(IntStream.range(0, 4).map(i -> ask("ann", "X-Team: t" + i).status())).containsExactly(200, 200, 429, 429);
-        assertThat(gateway.get("/v1/budgets?policy=teams&key=red").at("/budgets/0/left").asText()).isEqualTo("0");
+        assertThat(IntStream.range(0, 4).map(i -> ask("ann", "X-Team: t" + i).status()))
+                .containsExactly(200, 200, 429, 429);
+        assertThat(gateway.get("/v1/budgets?policy=teams&key=red")
+                        .at("/budgets/0/left")
+                        .asText())
+                .isEqualTo("0.00");
         assertThat(ask("bob", "X-Team: red").status()).isEqualTo(403);
     }
 
@@ -162,8 +173,43 @@ class ProcessFeaturesTogetherTest {
                   - { name: a, match: { path: /a }, policies: [keys, by-key], to: app }
                   - { name: b, match: { path: /b }, policies: [by-token], request-headers: { set: { Authorization: { from: "file:ROUTE_SECRET" } } }, to: app }
                 """);
-        assertThat(Stream.of("ann", "bob", "ann").map(person -> get(person, "/a").status())).containsExactly(200, 200, 429);
-        assertThat(Stream.of("a", "b", "a").map(token -> get("", "/b", "Authorization: " + token).status())).containsExactly(200, 200, 429);
+        assertThat(Stream.of("ann", "bob", "ann")
+                        .map(person -> get(person, "/a").status()))
+                .containsExactly(200, 200, 429);
+        assertThat(Stream.of("a", "b", "a")
+                        .map(token -> get("", "/b", "Authorization: " + token).status()))
+                .containsExactly(200, 200, 429);
+    }
+
+    @Test
+    void aValueThatTheGatewayLacksOrHasRenamedIsNotTheClientsToChoose() {
+        configure(
+                """
+                policies:
+                  - { name: no-value, authenticate: { any-of: [{ api-key: { header: X-Key } }], forward: { X-Team: "{consumer.metadata.none}" } } }
+                  - { name: tenants, authenticate: { any-of: [{ api-key: { header: X-Key } }], forward: { X-Team: "{consumer.metadata.team}" } } }
+                  - { name: renamed, rewrite: { request: { headers: { rename: { X-Team: X-Org } } } } }
+                  - { name: to-query, rewrite: { request: { query: { set: { team: "{consumer.metadata.team}" } } } } }
+                  - { name: a, budget: { key: "header:X-Team", balance: 1, PRICES } }
+                  - { name: b, budget: { key: "header:X-Team", balance: 1, PRICES } }
+                  - { name: c, budget: { key: "query:team", balance: 1, PRICES } }
+                routes:
+                  - { name: a, match: { path: /a/** }, policies: [no-value, a], to: app }
+                  - { name: b, match: { path: /b/** }, policies: [tenants, renamed, b], to: app }
+                  - { name: c, match: { path: /c/** }, policies: [tenants, to-query, c], to: app }
+                """);
+        AtomicInteger forged = new AtomicInteger();
+        Function<String, List<Integer>> statuses = route -> Stream.of("ann", "bob", "ann")
+                .map(person -> send(
+                                person,
+                                "POST /" + route + CHAT + "?team=t" + forged.incrementAndGet(),
+                                ASK,
+                                "X-Team: t" + forged)
+                        .status())
+                .toList();
+        assertThat(statuses.apply("a")).containsExactly(200, 429, 429);
+        assertThat(statuses.apply("b")).containsExactly(200, 200, 429);
+        assertThat(statuses.apply("c")).containsExactly(200, 200, 429);
     }
 
     @Test
@@ -178,8 +224,10 @@ class ProcessFeaturesTogetherTest {
                   - { name: coded, match: { path: /coded }, policies: [ask], to: app }
                 """);
         String admin = Gzip.of("{\"user\":\"admin\"}");
-        assertThat(send("ann", "POST /decoded", admin, "Content-Encoding: gzip").status()).isEqualTo(403);
-        assertThat(send("ann", "POST /coded", admin, "Content-Encoding: gzip").status()).isEqualTo(415);
+        assertThat(send("ann", "POST /decoded", admin, "Content-Encoding: gzip").status())
+                .isEqualTo(403);
+        assertThat(send("ann", "POST /coded", admin, "Content-Encoding: gzip").status())
+                .isEqualTo(415);
         assertThat(send("ann", "POST /decoded", Gzip.of("{}"), "Content-Encoding: gzip").received)
                 .extracting(one -> one.request().body())
                 .containsExactly("{}");
@@ -190,7 +238,8 @@ class ProcessFeaturesTogetherTest {
     void aWaitingRequestEndsWithItsCredential(String how) {
         String routes = "policies: [KEYS]\nroutes: [{ name: r, policies: [keys], to: app }]\n";
         if (how.startsWith("removed")) {
-            configure(routes + "consumers: [{ name: cy, api-keys: [{ sha256: " + Hashes.sha256(Gateway.keyOf("cy")) + " }] }]");
+            configure(routes + "consumers: [{ name: cy, api-keys: [{ sha256: " + Hashes.sha256(Gateway.keyOf("cy"))
+                    + " }] }]");
         } else {
             configure(routes);
             gateway.store("cy", "cy", Map.of());
@@ -201,7 +250,8 @@ class ProcessFeaturesTogetherTest {
             Await.until(() -> "a held request", () -> gateway.held() == 1);
             JsonNode revocation = null;
             switch (how) {
-                case "revoked" -> revocation = gateway.admin("POST", "/v1/revocations", Map.of("kind", "consumer", "value", "cy"));
+                case "revoked" ->
+                    revocation = gateway.admin("POST", "/v1/revocations", Map.of("kind", "consumer", "value", "cy"));
                 case "disabled" -> gateway.admin("PATCH", "/v1/consumers/cy", Map.of("disabled", true));
                 default -> configure(routes);
             }
@@ -228,8 +278,16 @@ class ProcessFeaturesTogetherTest {
                     consumers: [{ name: moved, api-keys: [{ sha256: %s }] }]
                     """
                             .formatted(echo.address(), Hashes.sha256(Gateway.keyOf("moved"))));
-            gateway.send(client, request("moved", "GET /", "", "Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13",
-                    "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="));
+            gateway.send(
+                    client,
+                    request(
+                            "moved",
+                            "GET /",
+                            "",
+                            "Connection: Upgrade",
+                            "Upgrade: websocket",
+                            "Sec-WebSocket-Version: 13",
+                            "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="));
             assertThat(client.head().status()).isEqualTo(101);
             cli("consumer move moved --yes");
             Await.settled(echo::open);
@@ -258,11 +316,13 @@ class ProcessFeaturesTogetherTest {
                   - { name: internal, match: { path: /internal }, policies: [keys], to: app }
                 """
                         + Stream.of("reads", "known", "not-banned", "not-free", "beta", "white")
-                                .map(rule -> "  - { name: %s, match: { path: /%s }, policies: [keys, %s], to: app }\n".formatted(rule, rule, rule))
+                                .map(rule -> "  - { name: %s, match: { path: /%s }, policies: [keys, %s], to: app }\n"
+                                        .formatted(rule, rule, rule))
                                 .collect(Collectors.joining());
-        Supplier<List<String>> reached = () -> Stream.of("sold", "internal", "reads", "known", "not-banned", "not-free", "beta", "white")
-                .filter(route -> get("customer", "/" + route).status() != 403)
-                .toList();
+        Supplier<List<String>> reached =
+                () -> Stream.of("sold", "internal", "reads", "known", "not-banned", "not-free", "beta", "white")
+                        .filter(route -> get("customer", "/" + route).status() != 403)
+                        .toList();
         configure(routes + "plans: [{ name: gold, routes: [sold] }]");
         gateway.store(Gateway.CUSTOMER, "customer", Map.of("groups", List.of("portal"), "plan", "gold"));
         assertThat(reached.get()).containsExactly("sold", "white");
@@ -294,28 +354,33 @@ class ProcessFeaturesTogetherTest {
                     """
                             .formatted(slow.address()));
             Supplier<String> budget = () -> {
-                JsonNode view = gateway.get("/v1/budgets?policy=prepaid&key=ann").at("/budgets/0");
-                return view.path("reserved").asText() + " reserved, " + view.path("left").asText() + " left";
+                JsonNode view =
+                        gateway.get("/v1/budgets?policy=prepaid&key=ann").at("/budgets/0");
+                return view.path("reserved").asText() + " reserved, "
+                        + view.path("left").asText() + " left";
             };
             gateway.send(client, request("ann", "POST " + CHAT, "{\"model\":\"m\",\"max_tokens\":400}"));
-            slow.request();
-            assertThat(budget.get()).isEqualTo("40 reserved, 10 left");
+            Await.until(
+                    () -> "the request at the backend", () -> !slow.requests().isEmpty());
+            assertThat(budget.get()).isEqualTo("40.00 reserved, 10.00 left");
             cli("backup " + folder.resolve("running.weir"));
             saved.countDown();
             assertThat(client.answer().status()).isEqualTo(200);
-            Await.until(budget, () -> budget.get().equals("0 reserved, 49 left"));
+            Await.until(budget, () -> budget.get().equals("0.00 reserved, 49.00 left"));
 
             cli("restore " + folder.resolve("running.weir") + " --yes");
 
-            assertThat(budget.get()).isEqualTo("0 reserved, 49 left");
+            assertThat(budget.get()).isEqualTo("0.00 reserved, 49.00 left");
         }
     }
 
     @Test
     void providersGetNeitherTheSecretsNorTheHostOfTheRouteAndAMirrorGetsOneCopy() {
-        String policy = "policies: [{ name: providers, models: { routes: [{ model: m, to: [{ upstream: failing }, { upstream: spare }] }] } }]\n";
-        HttpResponse<String> adapted = gateway.tryConfigure(policy
-                + """
+        String policy =
+                "policies: [{ name: providers, models: { routes: [{ model: m, to: [{ upstream: failing }, { upstream: spare }] }] } }]\n";
+        HttpResponse<String> adapted = gateway.tryConfigure(
+                policy
+                        + """
                 apis:
                   - name: chat
                     path: /chat
@@ -326,18 +391,23 @@ class ProcessFeaturesTogetherTest {
         assertThat(adapted.statusCode()).isEqualTo(422);
         assertThat(adapted.body()).contains("would send the route's secret headers to all its providers");
 
-        configure(policy + "routes: [{ name: r, policies: [providers], to: app, host: app.example.com, mirror: [{ to: mirror }] }]");
+        configure(
+                policy
+                        + "routes: [{ name: r, policies: [providers], to: app, host: app.example.com, mirror: [{ to: mirror }] }]");
         try (WireClient client = gateway.client()) {
-            String first = gateway.send(client, request("", "POST " + CHAT, ASK)).mark();
+            String first =
+                    gateway.send(client, request("", "POST " + CHAT, ASK)).mark();
             assertThat(client.answer().status()).isEqualTo(200);
             Await.until(() -> "a copy", () -> gateway.backends.received(first).size() >= 3);
             Await.settled(() -> gateway.backends.received(first).size());
 
             assertThat(gateway.backends.received(first))
-                    .extracting(one -> one.upstream() + " " + one.request().field("Host").orElse(""))
+                    .extracting(one ->
+                            one.upstream() + " " + one.request().field("Host").orElse(""))
                     .containsExactlyInAnyOrder("failing api.test", "spare api.test", "mirror app.example.com");
         }
-        HttpResponse<String> rollout = gateway.node.send(0, "POST", "/v1/rollouts/r", "application/json", "{\"to\":\"spare\"}");
+        HttpResponse<String> rollout =
+                gateway.node.send(0, "POST", "/v1/rollouts/r", "application/json", "{\"to\":\"spare\"}");
         assertThat(rollout.statusCode()).isEqualTo(409);
         assertThat(rollout.body()).contains("chooses the upstream");
     }
@@ -354,16 +424,39 @@ class ProcessFeaturesTogetherTest {
                   - { name: lent, match: { path: /lent/** }, policies: [small], to: keyed }
                   - { name: own, match: { path: /own/** }, policies: [small], to: app }
                 """);
-        for (String line : List.of("GET /v1/files", "GET /v1/files/f1/content", "DELETE /v1/models/ft:a", "GET /v1/chat/completions",
-                "DELETE /v1/batches/1", "GET /v1/files;/models", "GET /v1/batches/..%2Ffiles")) {
+        for (String line : List.of(
+                "GET /v1/files",
+                "GET /v1/files/f1/content",
+                "DELETE /v1/models/ft:a",
+                "GET /v1/chat/completions",
+                "DELETE /v1/batches/1",
+                "GET /v1/files;/models",
+                "GET /v1/batches/..%2Ffiles")) {
             for (String route : List.of("paid", "lent")) {
-                assertThat(send("", line.replace(" /", " /" + route + "/"), "").received).as(route + " " + line).isEmpty();
+                assertThat(send("", line.replace(" /", " /" + route + "/"), "").received)
+                        .as(route + " " + line)
+                        .isEmpty();
             }
         }
-        assertThat(Stream.of("/paid/v1/models", "/lent/v1/models", "/paid/v1/batches", "/paid/v1/batches/1", "/own/v1/files"))
-                .allSatisfy(target -> assertThat(get("", target).status()).as(target).isEqualTo(200));
-        for (String path : List.of(CHAT, CHAT + "/", CHAT + "//", CHAT + ";a", CHAT + ".json", "/v1/chat/Completions", "/v1/chat/completion%73%20")) {
-            assertThat(send("", "POST /own" + path, "{\"model\":\"large\"}").status()).as(path).isEqualTo(404);
+        assertThat(Stream.of(
+                        "/paid/v1/models",
+                        "/lent/v1/models",
+                        "/paid/v1/batches",
+                        "/paid/v1/batches/1",
+                        "/own/v1/files"))
+                .allSatisfy(target ->
+                        assertThat(get("", target).status()).as(target).isEqualTo(200));
+        for (String path : List.of(
+                CHAT,
+                CHAT + "/",
+                CHAT + "//",
+                CHAT + ";a",
+                CHAT + ".json",
+                "/v1/chat/Completions",
+                "/v1/chat/completion%73%20")) {
+            assertThat(send("", "POST /own" + path, "{\"model\":\"large\"}").status())
+                    .as(path)
+                    .isEqualTo(404);
         }
         assertThat(send("", "POST /own" + CHAT + "/", ASK).upstreams()).containsExactly("keyed");
     }
@@ -379,13 +472,23 @@ class ProcessFeaturesTogetherTest {
                 """;
         assertThat(configure(document.formatted("route"))).contains("each of its 2 routes can spend the whole amount");
         assertThat(configure(document.formatted("all"))).doesNotContain("ceiling");
-        assertThat(gateway.explain(request("", "POST " + CHAT, ASK)).path("upstream").asText()).isEqualTo("app");
+        assertThat(gateway.explain(request("", "POST " + CHAT, ASK))
+                        .path("upstream")
+                        .asText())
+                .isEqualTo("app");
 
-        assertThat(Stream.of(CHAT, "/b" + CHAT, CHAT, "/b" + CHAT).map(path -> send("", "POST " + path, ASK).status()))
+        assertThat(Stream.of(CHAT, "/b" + CHAT, CHAT, "/b" + CHAT)
+                        .map(path -> send("", "POST " + path, ASK).status()))
                 .containsExactly(200, 200, 429, 429);
 
-        assertThat(gateway.explain(request("", "POST " + CHAT, ASK)).path("status").asInt()).isEqualTo(429);
-        assertThat(gateway.explain(request("", "POST /v1/images", ASK)).path("status").asInt()).isEqualTo(403);
+        assertThat(gateway.explain(request("", "POST " + CHAT, ASK))
+                        .path("status")
+                        .asInt())
+                .isEqualTo(429);
+        assertThat(gateway.explain(request("", "POST /v1/images", ASK))
+                        .path("status")
+                        .asInt())
+                .isEqualTo(403);
     }
 
     @Test
@@ -425,7 +528,8 @@ class ProcessFeaturesTogetherTest {
         assertThat(pay.apply("new", "c")).isEqualTo("200");
         assertThat(Stream.of("a", "a", "a", "b").map(id -> pay.apply("other", id)))
                 .containsExactly("200 sent", "200", "200", "200 sent");
-        assertThat(IntStream.range(0, 2).map(i -> send("", "POST /pay?key=other", "{}").status()))
+        assertThat(IntStream.range(0, 2)
+                        .map(i -> send("", "POST /pay?key=other", "{}").status()))
                 .as("requests without a key")
                 .containsExactly(200, 429);
     }
@@ -446,8 +550,11 @@ class ProcessFeaturesTogetherTest {
                 Gateway.ROUTE_SECRET.getBytes(StandardCharsets.US_ASCII),
                 "HS256",
                 "{\"alg\":\"HS256\"}",
-                "{\"iss\":\"https://id.example.com\",\"aud\":\"portal\",\"sub\":\"ann\",\"exp\":" + (Instant.now().getEpochSecond() + 600) + "}");
-        assertThat(Stream.of("/", "/portal.js", "/missing", "/api/missing").map(path -> get("", "/portal" + path, "Authorization: Bearer " + token).status()))
+                "{\"iss\":\"https://id.example.com\",\"aud\":\"portal\",\"sub\":\"ann\",\"exp\":"
+                        + (Instant.now().getEpochSecond() + 600) + "}");
+        assertThat(Stream.of("/", "/portal.js", "/missing", "/api/missing")
+                        .map(path -> get("", "/portal" + path, "Authorization: Bearer " + token)
+                                .status()))
                 .containsExactly(200, 200, 404, 404);
 
         Supplier<String> usage = () -> gateway.node.get(0, "/v1/usage?route=visits&by=consumer&format=csv");
