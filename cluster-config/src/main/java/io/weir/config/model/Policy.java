@@ -46,6 +46,11 @@ public interface Policy {
         return List.of();
     }
 
+    /** The upstreams that it calls itself, such as an authorization server. */
+    default List<String> calledUpstreams() {
+        return List.of();
+    }
+
     /** The parts of the key that it counts requests by. They are checked against the route. */
     default List<RequestKey> requestKeys() {
         return List.of();

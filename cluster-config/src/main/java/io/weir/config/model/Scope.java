@@ -5,12 +5,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a team may claim. An empty list does not restrict.
+ * What a team may claim. Of {@code hosts} and {@code paths}, an empty one does not restrict the other.
  *
  * @param hosts exact, or {@code *.example.com} for one or more labels
  * @param paths prefixes of whole segments, without a trailing slash
+ * @param upstreams and {@code policies} are those of other parts. Only parts have them, and {@code plans} and {@code fields}
+ * @param fields such as {@code consumers.metadata}, besides those that every team may use
  */
-public record Scope(List<String> hosts, List<String> paths, List<String> consumerGroups) {
+public record Scope(
+        List<String> hosts,
+        List<String> paths,
+        List<String> consumerGroups,
+        List<String> plans,
+        List<String> upstreams,
+        List<String> policies,
+        List<String> fields) {
+    /** In a list of names, it stands for all. */
+    public static final String ANY = "*";
+
+    public Scope(List<String> hosts, List<String> paths, List<String> consumerGroups) {
+        this(hosts, paths, consumerGroups, List.of(), List.of(), List.of(), List.of());
+    }
+
+    public static boolean lists(List<String> names, String name) {
+        return names.contains(ANY) || names.contains(name);
+    }
+
     public static final Scope ALL = new Scope(List.of(), List.of(), List.of());
 
     /** @param host exact or a wildcard; empty for every host */

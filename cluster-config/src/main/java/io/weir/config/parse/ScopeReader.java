@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Reads {@code defaults.parts}. */
 final class ScopeReader {
     private static final String PART = "a mapping such as { name: shop, hosts: [shop.example.com] }";
+
+    private static final Pattern FIELD = Pattern.compile("\\*|[a-z]+(\\.[a-z0-9-]+){1,2}");
 
     private ScopeReader() {}
 
@@ -21,8 +24,17 @@ final class ScopeReader {
             String name = part.required("name", ValueParsers::name, "the name of a part", "");
             Scope scope = new Scope(
                     list(part, "hosts", ValueParsers.HOST, ValueParsers::hostPattern),
-                    list(part, "paths", "a prefix such as /shop", Scope::prefix),
-                    groups(part));
+                    list(
+                            part,
+                            "paths",
+                            "a prefix such as /shop, or / for all",
+                            text -> text.equals("/") ? Optional.of("") : Scope.prefix(text)),
+                    names(part, "consumer-groups", "a group"),
+                    names(part, "plans", "a plan"),
+                    names(part, "upstreams", "an upstream"),
+                    names(part, "policies", "a policy"),
+                    list(part, "fields", "a list and a field, such as consumers.metadata", text -> Optional.of(text)
+                            .filter(FIELD.asMatchPredicate())));
             if (scopes.put(name, scope) != null) {
                 part.mistake("name", "appears twice", "each part once");
             }
@@ -32,16 +44,24 @@ final class ScopeReader {
         return Collections.unmodifiableMap(scopes);
     }
 
+    private static List<String> names(MappingReader fields, String field, String of) {
+        return list(
+                fields,
+                field,
+                "the name of " + of + ", or \"*\" for all",
+                text -> text.equals(Scope.ANY) ? Optional.of(text) : ValueParsers.name(text));
+    }
+
     static List<String> groups(MappingReader fields) {
         return list(fields, "consumer-groups", "the name of a group", ValueParsers::name);
     }
 
-    /** An empty list would look as if it allowed nothing. */
+    /** An empty list could be read as none or as all. */
     private static List<String> list(
             MappingReader fields, String field, String expected, Function<String, Optional<String>> parse) {
         List<String> items = RouteReader.distinct(fields, field, expected, parse);
         if (fields.isEmptyList(field)) {
-            fields.mistake(field, "is empty", "at least one item, or no such field to allow all");
+            fields.mistake(field, "is empty", "at least one item, or no such field");
         }
         return items;
     }

@@ -335,7 +335,7 @@ public final class ConfigChanges {
             if (!after.equals(before.rolledBack())) {
                 PartAccess.check(caller, before, after, index);
                 PartAccess.checkRecipients(caller, base.document(), document);
-                PartScope.check(caller, before, after, index, document);
+                PartScope.check(caller, base.configuration(), new Configuration(text, document), index);
             }
             PartAccess.check(caller, base.document(), document);
         }

@@ -1,23 +1,63 @@
 package io.weir.node.configuration;
 
+import io.weir.config.model.AccessRule;
 import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Scope;
+import io.weir.config.model.Upstream;
+import io.weir.config.parse.ConfigText;
+import io.weir.config.parse.Configuration;
 import io.weir.config.parse.PartText;
 import io.weir.config.parse.Parts;
+import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.SyntaxNodes;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks what a token of a part has added or changed against the part's entry in {@code defaults.parts}. */
+/**
+ * Checks what a token of a part has added or changed against the part's entry in {@code defaults.parts}. The entry lists what is allowed,
+ * and all else is denied. What the part had before stays.
+ */
 final class PartScope {
+    /**
+     * The fields that have no effect outside of a team's own routes and consumers. A new field or kind is denied until it is added here;
+     * {@code TeamFieldsTest} does the same for the fields below these.
+     */
+    static final Map<String, Set<String>> ALLOWED = Map.of(
+            "routes",
+            words(
+                    "name match priority rank policies to redirect respond files timeouts retry importance split-by mirror hedge host"
+                            + " redirects path-rewrite request-headers response-headers rewrite"),
+            "apis",
+            words("name hosts path policies versioning versions"),
+            "upstreams",
+            words(
+                    "name endpoints health credentials protocol slow-start balance sticky timeouts max-connection-age retry limits"
+                            + " tls proxy-protocol paths host"),
+            "policies",
+            words(
+                    "name add-headers address authenticate authorize budget cache compress concurrency cors csrf decompress errors"
+                            + " ext-authz fault graphql grpc-web headers hsts https-redirect idempotency maintenance mcp models nginx-headers"
+                            + " rate-limit request-id request-limits rewrite security-headers transcode transform validate websocket"),
+            "consumers",
+            words("name groups plan api-keys basic jwt certificates signature-keys disabled"),
+            "alerts",
+            words("name when description min-requests to"));
+
+    /** The rules of other teams can test the scopes of a key. */
+    private static final List<String> KEY_LISTS = List.of("api-keys", "signature-keys");
+
     private final AdminCaller caller;
     private final Scope scope;
     private final PartText before;
@@ -30,16 +70,128 @@ final class PartScope {
         this.after = after;
     }
 
-    /** @param document with the change */
-    static void check(AdminCaller caller, Parts before, Parts after, PartIndex index, GatewayConfig document) {
+    private static Set<String> words(String text) {
+        return Set.of(text.split(" "));
+    }
+
+    static void check(AdminCaller caller, Configuration live, Configuration next, PartIndex index) {
+        PartText before = index.of(live.parts(), caller.part());
+        PartText after = index.of(next.parts(), caller.part());
+        GatewayConfig document = next.document();
         Scope scope = document.defaults().parts().get(caller.part());
-        if (scope != null) {
-            new PartScope(caller, scope, index.of(before, caller.part()), index.of(after, caller.part()))
-                    .check(document);
+        References added = References.of(after, document).without(References.of(before, live.document()));
+        if (scope == null) {
+            // Even without a scope, the credentials of another team's upstream are not this one's to use.
+            for (Upstream upstream : document.upstreams()) {
+                if (upstream.credentials().isPresent() && added.upstreams.contains(upstream.name())) {
+                    throw PartAccess.denied(
+                            caller,
+                            "begin to use the upstream " + upstream.name() + ", which has credentials"
+                                    + " (expected it in upstreams of the part's scope)");
+                }
+            }
+            return;
+        }
+        PartScope check = new PartScope(caller, scope, before, after);
+        check.checkFields();
+        check.checkObjects(document);
+        check.checkReferences(added, names(index.of(next.parts(), Parts.MAIN), "policies"));
+    }
+
+    /** The objects of other parts that a part uses. */
+    private record References(Set<String> upstreams, Set<String> policies) {
+        static References of(PartText part, GatewayConfig document) {
+            Set<String> routes = names(part, "routes");
+            Set<String> apis = names(part, "apis");
+            Set<String> own = names(part, "policies");
+            References found = new References(new TreeSet<>(), new TreeSet<>());
+            for (RouteDescription route : RouteDescription.of(document)) {
+                if (route.version()
+                        .map(version -> apis.contains(version.api().name()))
+                        .orElseGet(() -> routes.contains(route.name()))) {
+                    found.upstreams.addAll(route.upstreams());
+                    route.allPolicies().forEach(policy -> found.policies.add(policy.name()));
+                }
+            }
+            for (Policy policy : document.policies()) {
+                if (own.contains(policy.name())) {
+                    found.upstreams.addAll(policy.upstreams());
+                    found.upstreams.addAll(policy.calledUpstreams());
+                }
+            }
+            found.upstreams.removeAll(names(part, "upstreams"));
+            found.policies.removeIf(name -> own.contains(name) || Policy.isImplied(name));
+            return found;
+        }
+
+        References without(References known) {
+            upstreams.removeAll(known.upstreams);
+            policies.removeAll(known.policies);
+            return this;
         }
     }
 
-    private void check(GatewayConfig document) {
+    private static Set<String> names(PartText part, String section) {
+        return part.items(section).stream().map(PartText.Item::name).collect(Collectors.toSet());
+    }
+
+    /** @param shared the policies of {@code main}, which a scope without {@code policies} allows */
+    private void checkReferences(References added, Set<String> shared) {
+        added.upstreams.forEach(name -> require(scope.upstreams(), name, "use the upstream " + name, "upstreams"));
+        added.policies.stream()
+                .filter(name -> !scope.policies().isEmpty() || !shared.contains(name))
+                .forEach(name -> require(scope.policies(), name, "use the policy " + name, "policies"));
+    }
+
+    private void require(List<String> allowed, String name, String action, String field) {
+        if (!Scope.lists(allowed, name)) {
+            throw PartAccess.denied(caller, action + " (expected " + name + " in " + field + " of the part's scope)");
+        }
+    }
+
+    private void checkFields() {
+        for (String section : PartText.SECTIONS) {
+            for (PartText.Item item : changed(section)) {
+                SyntaxNode old = before.find(section, item.name())
+                        .map(PartText.Item::value)
+                        .orElse(SyntaxNodes.mapping(Map.of()));
+                SyntaxNode next = item.value();
+                SyntaxNodes.fields(next).forEach((field, value) -> {
+                    if (!ConfigText.json(value).equals(ConfigText.json(SyntaxNodes.field(old, field)))) {
+                        checkField(section, item.name(), field, SyntaxNodes.field(old, field), value);
+                    }
+                });
+            }
+        }
+    }
+
+    private void checkField(String section, String name, String field, SyntaxNode old, SyntaxNode next) {
+        String action = "set " + field + " of " + name + " in " + section;
+        if (!ALLOWED.getOrDefault(section, Set.of()).contains(field)) {
+            require(scope.fields(), section + "." + field, action, "fields");
+        } else if (section.equals("consumers") && field.equals("plan")) {
+            require(scope.plans(), SyntaxNodes.text(next), action, "plans");
+        } else if (section.equals("consumers")
+                && KEY_LISTS.contains(field)
+                && !scopes(old).containsAll(scopes(next))) {
+            require(
+                    scope.fields(),
+                    section + "." + field + ".scopes",
+                    "add scopes to " + field + " of " + name,
+                    "fields");
+        }
+    }
+
+    private static Set<String> scopes(SyntaxNode keys) {
+        return SyntaxNodes.items(keys).stream()
+                .map(key -> SyntaxNodes.field(key, "scopes"))
+                .flatMap(scopes -> Stream.concat(Stream.of(scopes), SyntaxNodes.items(scopes).stream()))
+                .map(SyntaxNodes::text)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    private void checkObjects(GatewayConfig document) {
         changed("routes", document.routes(), Route::name)
                 .forEach(route -> checkPlace(
                         "route " + route.name(),
@@ -47,11 +199,12 @@ final class PartScope {
                         route.match().path()));
         changed("apis", document.apis(), Api::name)
                 .forEach(api -> checkPlace("API " + api.name(), api.hosts(), api.path()));
-        if (scope.consumerGroups().isEmpty()) {
-            return;
-        }
-        changed("consumers", document.consumers(), Consumer::name)
-                .forEach(consumer -> checkGroups("consumer " + consumer.name(), "groups", consumer.groups()));
+        changed("consumers", document.consumers(), Consumer::name).forEach(consumer -> {
+            checkGroups("consumer " + consumer.name(), "groups", consumer.groups());
+            if (before.find("consumers", consumer.name()).isEmpty()) {
+                checkName(consumer.name(), document);
+            }
+        });
         changed("policies", document.policies(), Policy::name).forEach(policy -> {
             if (policy instanceof Policy.Authenticate authenticate) {
                 checkGroups("policy " + policy.name(), "consumer-groups", authenticate.consumerGroups());
@@ -59,16 +212,37 @@ final class PartScope {
         });
     }
 
-    private <T> Stream<T> changed(String section, List<T> all, Function<T, String> name) {
+    /** A rule may name a caller that is no consumer, such as the subject of a token. */
+    private void checkName(String name, GatewayConfig document) {
+        Set<String> own = names(after, "policies");
+        for (Policy policy : document.policies()) {
+            if (policy instanceof Policy.Authorize authorize
+                    && !own.contains(policy.name())
+                    && authorize.rule().has(new AccessRule.ConsumerNamed(name)::equals)) {
+                throw PartAccess.denied(
+                        caller,
+                        "add the consumer " + name + ", which the policy " + policy.name() + " of another part names");
+            }
+        }
+    }
+
+    private List<PartText.Item> changed(String section) {
         Set<PartText.Item> known = new HashSet<>(before.items(section));
-        Set<String> names = after.items(section).stream()
+        return after.items(section).stream()
                 .filter(item -> !known.contains(item))
-                .map(PartText.Item::name)
-                .collect(Collectors.toSet());
+                .toList();
+    }
+
+    private <T> Stream<T> changed(String section, List<T> all, Function<T, String> name) {
+        Set<String> names = changed(section).stream().map(PartText.Item::name).collect(Collectors.toSet());
         return all.stream().filter(object -> names.contains(name.apply(object)));
     }
 
     private void checkPlace(String object, List<String> hosts, String path) {
+        if (scope.hosts().isEmpty() && scope.paths().isEmpty()) {
+            throw PartAccess.denied(
+                    caller, "add or change the " + object + " (expected hosts or paths in the part's scope)");
+        }
         for (String host : hosts.isEmpty() ? List.of("") : hosts) {
             if (!scope.hasHost(host)) {
                 throw PartAccess.denied(
@@ -86,11 +260,16 @@ final class PartScope {
     }
 
     private void checkGroups(String object, String field, List<String> groups) {
-        if (groups.isEmpty() || !scope.consumerGroups().containsAll(groups)) {
+        List<String> allowed = scope.consumerGroups();
+        if (!allowed.contains(Scope.ANY) && (groups.isEmpty() || !allowed.containsAll(groups))) {
             throw PartAccess.denied(
                     caller,
                     "have the " + object + (groups.isEmpty() ? " without " + field : " with these " + field)
-                            + " (expected " + field + " among " + String.join(", ", scope.consumerGroups()) + ")");
+                            + " (expected "
+                            + (allowed.isEmpty()
+                                    ? "consumer-groups in the part's scope"
+                                    : field + " among " + String.join(", ", allowed))
+                            + ")");
         }
     }
 }

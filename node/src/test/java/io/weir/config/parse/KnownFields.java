@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Every field of {@link ConfigurationSchema} by its present name, as paths such as {@code upstreams[].timeouts.connect}. */
-final class KnownFields {
+public final class KnownFields {
     private final Set<String> found = new TreeSet<>();
 
     private KnownFields() {}
 
-    static Set<String> all() throws JsonProcessingException {
+    public static Set<String> all() throws JsonProcessingException {
         KnownFields fields = new KnownFields();
         fields.visit("", new ObjectMapper().readTree(ConfigurationSchema.text()));
         return fields.found;

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,6 +65,9 @@ class ConfigChangesTest {
     private InProcessCluster cluster;
     private Path directory;
     private int started;
+
+    /** The latest revision with only {@link #MAIN}. The history does not keep the first one for all tests. */
+    private String clean = "1";
 
     private record Member(
             FakeNode node,
@@ -121,7 +125,9 @@ class ConfigChangesTest {
 
     @BeforeEach
     void reset() {
-        expect(200, "POST /revisions/1/restore", "");
+        clean = expect(200, "POST /revisions/" + clean + "/restore", "")
+                .path("revision")
+                .asText();
     }
 
     /** @param line the method, and a path that is below /v1/config unless it begins with /v1 */
@@ -265,7 +271,7 @@ class ConfigChangesTest {
             assertThat(send(0, "GET " + path, "", token).body()).contains("ann").doesNotContain(HASH, "private");
         }
         expect(200, "PUT /parts/shop", SHOP);
-        expect(200, "POST /revisions/1/restore?part=main", "");
+        expect(200, "POST /revisions/" + clean + "/restore?part=main", "");
         assertThat(text("/v1/config") + text("/parts/shop")).isEqualTo(MAIN + SHOP);
     }
 
@@ -281,7 +287,7 @@ class ConfigChangesTest {
                 "DELETE /routes/all",
                 "PUT /consumers/a?part=main",
                 "PUT /upstreams/orders/endpoints/127.0.0.1:1",
-                "POST /revisions/1/restore?part=main",
+                "POST /revisions/" + clean + "/restore?part=main",
                 "POST /v1/what-if?part=main",
                 "PUT /v1/upstreams/orders/registrations/127.0.0.1:1?ttl=1m")) {
             expect(403, line, "weir: 1", token);
@@ -317,7 +323,7 @@ class ConfigChangesTest {
                 200,
                 "PUT /v1/config",
                 MAIN
-                        + "defaults: {parts: [{name: shop, hosts: ['*.shop.test'], paths: [/cart], consumer-groups: [buyers]}]}\n");
+                        + "defaults: {parts: [{name: shop, hosts: ['*.shop.test'], paths: [/cart], consumer-groups: [buyers], upstreams: [orders]}]}\n");
         String login = "authenticate: {any-of: [{api-key: {header: X-Key}}]%s}";
         for (String match : List.of(
                 "path: /cart",
@@ -335,6 +341,70 @@ class ConfigChangesTest {
         expect(201, "PUT /routes/r", "{match: {hosts: [a.shop.test], path: /cart/**}, to: orders}", token);
         expect(201, "PUT /consumers/c", "groups: [buyers]", token);
         expect(201, "PUT /policies/login", login.formatted(", consumer-groups: [buyers]"), token);
+    }
+
+    @Test
+    void aScopeDeniesWhatItDoesNotList() {
+        String[] token = tokenOfShop("listed");
+        String main = MAIN
+                + """
+                policies:
+                  - {name: login, authenticate: {any-of: [{api-key: {header: X-Key}}]}}
+                  - {name: boss, authorize: {consumer: chief}}
+                defaults: {parts: [{name: shop%s}]}
+                """;
+        String key = "api-keys: [{name: k, sha256: " + "7e".repeat(32) + ", scopes: [admin]}]";
+        Map<String, String> needs = Map.of(
+                "PUT /consumers/a {groups: [buyers], plan: enterprise}",
+                "plans",
+                "PUT /consumers/b {groups: [buyers], metadata: {tenant: bank}}",
+                "fields",
+                "PUT /consumers/c {groups: [buyers], external-id: cus_1}",
+                "fields",
+                "PUT /consumers/d {groups: [buyers], " + key + "}",
+                "fields",
+                "PUT /routes/e {match: {path: /cart}, to: orders}",
+                "upstreams",
+                "PUT /routes/f {match: {path: /cart/f}, respond: {status: 200}, policies: [theirs]}",
+                "policies",
+                "PUT /policies/g {ext-authz: {upstream: orders}}",
+                "upstreams");
+        expect(200, "PUT /v1/config", main.formatted(""));
+        expect(201, "PUT /policies/theirs?part=other", "rate-limit: {rate: 1/s, key: all}");
+        expect(403, "PUT /routes/r", "{match: {path: /r}, respond: {status: 200}}", token);
+        expect(403, "PUT /consumers/c", "groups: [buyers]", token);
+
+        String place = ", paths: [/cart], consumer-groups: [buyers]";
+        expect(200, "PUT /v1/config", main.formatted(place));
+        needs.forEach((change, field) ->
+                assertThat(change(403, change, token)).contains("in " + field + " of the part's scope"));
+        expect(403, "PUT /consumers/chief", "groups: [buyers]", token);
+        expect(201, "PUT /routes/shared", "{match: {path: /cart/s}, respond: {status: 200}, policies: [login]}", token);
+
+        expect(
+                200,
+                "PUT /v1/config",
+                main.formatted(place + ", plans: [enterprise], upstreams: ['*'], policies: [theirs],"
+                        + " fields: [consumers.metadata, consumers.external-id, consumers.api-keys.scopes]"));
+        needs.keySet().forEach(change -> change(201, change, token));
+
+        expect(200, "PUT /v1/config", main.formatted(place));
+        expect(200, "PATCH /consumers/a", "disabled: true", token);
+        expect(200, "PATCH /routes/e", "priority: 1", token);
+    }
+
+    private String change(int status, String change, String[] token) {
+        String[] words = change.split(" ", 3);
+        return expect(status, words[0] + " " + words[1], words[2], token).toString();
+    }
+
+    @Test
+    void aTokenWithoutAScopeCannotBorrowTheCredentialsOfAnUpstream() {
+        String[] token = tokenOfShop("borrower");
+        expect(201, "PUT /upstreams/paid", "{endpoints: ['127.0.0.1:9002'], credentials: {bearer: 'env:KEY'}}");
+        assertThat(change(403, "PUT /routes/r {match: {path: /r}, to: paid}", token))
+                .contains("which has credentials");
+        change(201, "PUT /routes/r {match: {path: /r}, to: orders}", token);
     }
 
     @Test
@@ -544,8 +614,8 @@ class ConfigChangesTest {
         expect(201, "PUT /consumers/early", "{}");
         ConfigService joined = join(cluster.grow()).node.config;
         Await.until(
-                () -> "the first revision",
-                () -> joined.revision("1").toCompletableFuture().join().isPresent());
+                () -> "an earlier revision",
+                () -> joined.revision(clean).toCompletableFuture().join().isPresent());
         Await.until(
                 () -> "the same history",
                 () -> send(members.size() - 1, "GET /revisions", "").body().equals(text("/revisions")));

@@ -2,6 +2,7 @@ package io.weir.node.auth.external;
 
 import io.weir.config.model.Policy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,5 +21,10 @@ public record ExtAuthzPolicy(
         implements Policy {
     public ExtAuthzPolicy {
         context = Map.copyOf(context);
+    }
+
+    @Override
+    public List<String> calledUpstreams() {
+        return List.of(upstream);
     }
 }
