@@ -45,6 +45,7 @@ final class BackupCommands {
                         BackupCommands::restore,
                         PASSPHRASE,
                         new Option("--dry-run", "check the file and list the effects, and change nothing"),
+                        AccessCommand.NO_NEW_ACCESS,
                         Command.YES));
     }
 
@@ -95,9 +96,12 @@ final class BackupCommands {
                 preview.path("changes"),
                 call.has("dry-run") ? Integer.MAX_VALUE : SHOWN_CHANGES);
         ArrayNode undone = Json.array(Json.list(preview.path("undone")));
-        describe(upload(api, file, "rows", "/v1/restore/rows?dry-run=true"), undone);
+        Upload rows = upload(api, file, "rows", "/v1/restore/rows?dry-run=true");
+        boolean regains = !rows.regaining.isEmpty();
+        describe(rows, undone);
         list(terminal, "The restore would:", undone, Integer.MAX_VALUE);
         int status = call.warn(preview);
+        AccessCommand.refuseIf(call, AccessCommand.noteEffects(call, preview) || regains);
         if (call.has("dry-run")) {
             terminal.note("Dry run: nothing was changed.");
             return status;
@@ -137,9 +141,9 @@ final class BackupCommands {
         add.accept("consumersChanged", "return %d stored consumer%s to earlier keys and fields");
         add.accept("consumersAdded", "add %d stored consumer%s");
         preview.regaining.forEach(
-                name -> undone.add("make credentials of the stored consumer " + name + " valid again"));
+                name -> undone.add("give the stored consumer " + name + " credentials, groups or a plan back"));
         rows.merge("consumersRegaining", (long) -preview.regaining.size(), Long::sum);
-        add.accept("consumersRegaining", "make credentials of %d more stored consumer%s valid again");
+        add.accept("consumersRegaining", "give %d more stored consumer%s credentials, groups or a plan back");
         add.accept(
                 "countsLowered",
                 "set back %d quota count%s, by " + requests + (requests == 1 ? " request" : " requests") + " in all");

@@ -39,7 +39,9 @@ record Change(Invocation call, String method, String target, Map<String, String>
     }
 
     JsonNode send() {
-        return sendTo(call.withQuery(target, "dry-run", "confirm"));
+        // A dry run lists all gains, and the node would reject the first.
+        return sendTo(call.withQuery(
+                call.has("dry-run") ? target : call.withQuery(target, "no-new-access"), "dry-run", "confirm"));
     }
 
     private JsonNode sendTo(String uri) {
@@ -97,6 +99,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
     /** Some warnings are only in a preview. */
     private void noteWarnings(JsonNode preview) {
         preview.path("warnings").forEach(warning -> call.warnOnce(warning.asText()));
+        AccessCommand.review(call, preview);
     }
 
     /** Asks one question for {@code actions} and the access that the change gives back. */
@@ -175,7 +178,9 @@ record Change(Invocation call, String method, String target, Map<String, String>
                         ? "Dry run: nothing was changed."
                         : "Revision " + Json.text(result, "revision") + " is live.");
         warnOfRestoredAccess(result);
-        if (!call.has("dry-run")) {
+        if (call.has("dry-run")) {
+            AccessCommand.review(call, result);
+        } else {
             Json.list(result.path("removedKeys")).stream()
                     .limit(MAX_NAMED)
                     .forEach(key -> terminal.note("A rollback can bring back the API key " + keyName(key)

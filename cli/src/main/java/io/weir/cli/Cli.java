@@ -40,6 +40,7 @@ public final class Cli {
         all.addAll(ResourceCommands.all());
         all.addAll(ConfigCommands.all());
         all.addAll(ExplainCommands.all());
+        all.add(AccessCommand.COMMAND);
         all.addAll(TrafficCommands.all());
         all.addAll(RuntimeCommands.all());
         all.addAll(BudgetCommands.all());

@@ -37,6 +37,7 @@ final class ConfigCommands {
                         ConfigCommands::diff,
                         PART,
                         ENV,
+                        new Option("--no-new-access", "the exit status is 1 only if anyone gains access to a route"),
                         Command.OUTPUT),
                 new Command(
                         "apply",
@@ -44,13 +45,13 @@ final class ConfigCommands {
                         "Activates files on all nodes, or on none. Asks before it deletes objects or gives access back."
                                 + FILES,
                         call -> ofFiles(call).reviewAndApply(),
-                        Change.options(PART, ENV, Command.YES)),
+                        Change.options(PART, ENV, Command.YES, AccessCommand.NO_NEW_ACCESS)),
                 new Command(
                         "edit",
                         "",
                         "Opens the configuration in $VISUAL or $EDITOR, and applies the result.",
                         ConfigCommands::edit,
-                        Change.options(PART, Command.YES)),
+                        Change.options(PART, Command.YES, AccessCommand.NO_NEW_ACCESS)),
                 new Command(
                         "show",
                         "[REV]",
@@ -64,7 +65,7 @@ final class ConfigCommands {
                         "[REV]",
                         "Restores a revision. Without one, undoes the unconfirmed or the last change.",
                         ConfigCommands::rollback,
-                        Change.options(PART, Command.YES)),
+                        Change.options(PART, Command.YES, AccessCommand.NO_NEW_ACCESS)),
                 new Command(
                         "revert",
                         "REV",
@@ -76,7 +77,7 @@ final class ConfigCommands {
                                         Map.of("If-Match", etag(call.api().get(PARTS))),
                                         "")
                                 .reviewAndApply(),
-                        Change.options(Command.YES)),
+                        Change.options(Command.YES, AccessCommand.NO_NEW_ACCESS)),
                 new Command(
                         "confirm",
                         "",
@@ -173,7 +174,8 @@ final class ConfigCommands {
         JsonNode preview = change.preview();
         Change.printDiff(call, preview);
         change.warnOfRestoredAccess(preview);
-        return Change.differs(preview) ? 1 : 0;
+        boolean gained = AccessCommand.noteEffects(call, preview);
+        return (call.has("no-new-access") ? gained : Change.differs(preview)) ? 1 : 0;
     }
 
     private static int edit(Invocation call) {

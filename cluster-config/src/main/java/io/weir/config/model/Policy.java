@@ -51,6 +51,43 @@ public interface Policy {
         return List.of();
     }
 
+    /** When a guard admits a request; one of them is enough. If it is empty, any change of the guard's fields may give access. */
+    default List<Admission> admissions() {
+        return List.of();
+    }
+
+    /**
+     * @param text follows "if", and has no secrets
+     * @param terms all else that the decision depends on, compared with {@code equals}
+     */
+    record Admission(String text, Object terms) {}
+
+    /** Whether people can become consumers through it. */
+    default boolean signsUpConsumers() {
+        return false;
+    }
+
+    /** What it counts for longer than a moment. */
+    default List<Counts> counts() {
+        return List.of();
+    }
+
+    /**
+     * Equal ones share their state.
+     *
+     * @param kind such as {@code quota}
+     * @param period empty if they never reset
+     */
+    record Counts(String kind, String name, List<RequestKey> keys, String period) {
+        public Counts(String kind, String name, List<RequestKey> keys, Optional<Quota> period) {
+            this(
+                    kind,
+                    name,
+                    keys,
+                    period.map(one -> one.per() + " " + one.zone()).orElse(""));
+        }
+    }
+
     /** The parts of the key that it counts requests by. They are checked against the route. */
     default List<RequestKey> requestKeys() {
         return List.of();
@@ -90,6 +127,15 @@ public interface Policy {
         @Override
         public List<RequestKey> requestKeys() {
             return keys;
+        }
+
+        @Override
+        public List<Counts> counts() {
+            return withPlanLimits()
+                    .filter(limit -> limit.allowance.quota().isPresent())
+                    .map(limit -> new Counts("quota", limit.counter(), keys, limit.allowance.quota()))
+                    .distinct()
+                    .toList();
         }
 
         public double ratePerSecond() {

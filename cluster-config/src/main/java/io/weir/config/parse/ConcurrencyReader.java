@@ -24,7 +24,8 @@ public final class ConcurrencyReader {
                     Concurrency.PerKey.class,
                     "a mapping such as { key: consumer, max: 20 }",
                     ConcurrencyReader::policy,
-                    Rule.GUARDS)
+                    Rule.GUARDS,
+                    Rule.ONLY_LIMITS)
             .needsConsumer(limit -> !limit.plans().isEmpty());
 
     private ConcurrencyReader() {}

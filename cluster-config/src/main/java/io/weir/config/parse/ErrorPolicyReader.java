@@ -26,7 +26,8 @@ public final class ErrorPolicyReader {
             Policy.Maintenance.class,
             "a mapping such as { allow: [10.0.0.0/8] }, or {}",
             ErrorPolicyReader::maintenance,
-            Rule.GUARDS);
+            Rule.GUARDS,
+            Rule.ONLY_LIMITS);
 
     private ErrorPolicyReader() {}
 

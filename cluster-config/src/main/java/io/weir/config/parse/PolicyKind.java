@@ -55,6 +55,9 @@ public record PolicyKind<P extends Policy>(
     public enum Rule {
         /** Rejects requests: a route with it is stricter than one without it. */
         GUARDS,
+        /** With {@link #GUARDS}: it judges the form or the number of requests. Any other guard is a condition in {@code weir access}. */
+        ONLY_LIMITS,
+
         ONCE_PER_ROUTE,
         /** Its word is a field of routes, in place of {@code to}, and no kind in {@code policies}. Its filter responds. */
         TARGET,

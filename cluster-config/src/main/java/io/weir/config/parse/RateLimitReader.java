@@ -34,7 +34,8 @@ public final class RateLimitReader {
                     Policy.RateLimit.class,
                     "a mapping such as { key: address, rate: 100/s }",
                     RateLimitReader::read,
-                    Rule.GUARDS)
+                    Rule.GUARDS,
+                    Rule.ONLY_LIMITS)
             .needsConsumer(limit -> !limit.plans().isEmpty());
 
     private RateLimitReader() {}

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 /**
  * The query parameters and headers that every change of the configuration takes.
  *
+ * @param noNewAccess the change fails if anyone gains access to a route
  * @param revision of {@code If-Match}
  * @param ifMatch {@code *} or the tag of a part or object; otherwise empty
  * @param mustBeNew {@code If-None-Match: *}
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 public record ChangeOptions(
         AdminCaller caller,
         boolean dryRun,
+        boolean noNewAccess,
         Optional<Duration> confirm,
         String message,
         OptionalLong revision,
@@ -54,6 +56,7 @@ public record ChangeOptions(
         return new ChangeOptions(
                 call.caller(),
                 call.flag("dry-run"),
+                call.flag("no-new-access"),
                 call.query("confirm").map(ChangeOptions::readConfirm),
                 call.header("X-Weir-Message").map(ChangeOptions::readMessage).orElse(defaultMessage),
                 revision,

@@ -18,6 +18,7 @@ import io.weir.node.certificates.CertificateResource;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.concurrency.HoldService;
+import io.weir.node.configuration.AccessResource;
 import io.weir.node.configuration.ConfigChanges;
 import io.weir.node.configuration.ConfigResource;
 import io.weir.node.configuration.InheritedState;
@@ -121,6 +122,7 @@ public record AdminResources(
         List<AdminExtension> all = List.of(
                 configuration,
                 new RouteResource(config),
+                new AccessResource(config, stored, services.get(RevocationService.class), blocking),
                 new ClusterResource(ports, health),
                 new VersionResource(config, traffic, usage, keys, clock),
                 new ConsumerResource(system, consumers, config, blocking),

@@ -387,7 +387,12 @@ final class ControlWiring {
                         InstantSource.system(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 dataPlane::resources,
-                new ClusterBackup(system, config, revocations, sealing),
+                new ClusterBackup(
+                        system,
+                        config,
+                        revocations,
+                        services.get(ConsumerStore.class).consumers(),
+                        sealing),
                 services.get(ConsumerStore.class));
         AdminServices ports = new AdminServices(
                 facts,

@@ -104,6 +104,15 @@ public final class Main {
         @Option(names = "--env", description = "Replace $${NAME} and $${NAME:-default} from the environment.")
         private boolean env;
 
+        @Option(
+                names = "--against",
+                paramLabel = "OLD",
+                description = "Say who gains access, and which counts are lost, compared with this file.")
+        private @Nullable Path against;
+
+        @Option(names = "--no-new-access", description = "With --against: fail if anyone gains access to a route.")
+        private boolean noNewAccess;
+
         @Mixin
         private PluginsOption plugins = new PluginsOption();
 
@@ -127,13 +136,26 @@ public final class Main {
 
         @Override
         public Integer call() {
-            return !plugins.load()
-                    ? 2
-                    : ConfigChecker.run(
-                            file,
-                            text -> env ? new EnvironmentText(System.getenv()).fill(text, file.toString()) : text,
-                            System.out,
-                            this::contracts);
+            if (noNewAccess && against == null) {
+                System.err.println("--no-new-access needs --against with the earlier configuration");
+                return 2;
+            }
+            if (!plugins.load()) {
+                return 2;
+            }
+            List<GatewayConfig> valid = new ArrayList<>();
+            int status = ConfigChecker.run(file, text -> fill(text, file), System.out, document -> {
+                valid.add(document);
+                return contracts(document);
+            });
+            Path old = against;
+            return status != 0 || old == null
+                    ? status
+                    : ChangeCheck.run(old, text -> fill(text, old), valid.get(0), noNewAccess, System.out);
+        }
+
+        private String fill(String text, Path source) {
+            return env ? new EnvironmentText(System.getenv()).fill(text, source.toString()) : text;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.change.RestoredAccess;
@@ -16,6 +17,7 @@ import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Rows;
@@ -57,11 +59,18 @@ public final class ClusterBackup implements BackupService {
     private final ClusterLog log;
     private final ConfigService config;
     private final RevocationService revocations;
+    private final StoredConsumers stored;
     private final Sealer sealer;
     private final Executor blocking;
     private final TableBackup tables;
 
-    public ClusterBackup(ActorSystem<?> system, ConfigService config, RevocationService revocations, Sealer sealer) {
+    public ClusterBackup(
+            ActorSystem<?> system,
+            ConfigService config,
+            RevocationService revocations,
+            StoredConsumers stored,
+            Sealer sealer) {
+        this.stored = stored;
 
         this.config = config;
         this.revocations = revocations;
@@ -125,6 +134,7 @@ public final class ClusterBackup implements BackupService {
         private final List<String> undone = new ArrayList<>();
         private final List<String> changes = new ArrayList<>();
         private final List<Rows> drops = new ArrayList<>();
+        private ChangeEffects effects = ChangeEffects.NONE;
 
         /** Changes nothing. Blocks. */
         Restore(Map<String, Map<String, String>> live, Backup backup, AdminCaller caller, boolean dryRun) {
@@ -178,6 +188,7 @@ public final class ClusterBackup implements BackupService {
             ConfigDiff.between(base.document(), wanted).stream()
                     .map(ResourceChange::toString)
                     .forEach(changes::add);
+            effects = ChangeEffects.between(base.document(), wanted, stored.hasCustomers(), stored::has, Instant.now());
             if (base.revision() > 0) {
                 RestoredAccess.Revoked revoked = new RestoredAccess.Revoked(
                         revoked(backup, Kind.CONSUMER),
@@ -255,7 +266,15 @@ public final class ClusterBackup implements BackupService {
             Set<String> all = new TreeSet<>(missing);
             all.addAll(accepted.missing());
             return new RestoreReport(
-                    accepted.revision(), dryRun, undone, changes, digest, plan.warnings, List.copyOf(all));
+                    accepted.revision(),
+                    dryRun,
+                    undone,
+                    changes,
+                    digest,
+                    plan.warnings,
+                    List.copyOf(all),
+                    effects.newAccess(),
+                    effects.lostCounts());
         }
     }
 

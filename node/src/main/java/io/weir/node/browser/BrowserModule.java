@@ -24,7 +24,8 @@ public final class BrowserModule implements CoreModule {
                                 BrowserPolicy.Csrf.class,
                                 "a mapping such as { require: true }, or {}",
                                 CsrfReader::read,
-                                Rule.GUARDS)
+                                Rule.GUARDS,
+                                Rule.ONLY_LIMITS)
                         .usesNothing(),
                 PolicyKind.of(
                                 "security-headers",

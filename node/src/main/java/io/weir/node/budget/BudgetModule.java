@@ -42,6 +42,7 @@ public final class BudgetModule implements NodeModule {
                         "a mapping such as { key: consumer, amount: 50, per: month, prices: { my-model: { input: 2.50, output: 10 } } }",
                         BudgetReader::read,
                         Rule.GUARDS,
+                        Rule.ONLY_LIMITS,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
                 .checkRoutes(BudgetModule::check)

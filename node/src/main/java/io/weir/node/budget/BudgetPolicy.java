@@ -35,6 +35,11 @@ public record BudgetPolicy(
         return keys;
     }
 
+    @Override
+    public List<Counts> counts() {
+        return List.of(new Counts("budget", name, keys, period));
+    }
+
     /** The budget of a plan, without prices. All plans share its name, so that a change of plan keeps what was spent. */
     public static Optional<BudgetPolicy> of(Plan plan) {
         return plan.budget()

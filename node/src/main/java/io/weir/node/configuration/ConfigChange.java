@@ -51,6 +51,7 @@ record ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperato
     private boolean isPlain() {
         return target.isPresent()
                 && !options.dryRun()
+                && !options.noNewAccess()
                 && options.confirm().isEmpty()
                 && options.revision().isEmpty();
     }

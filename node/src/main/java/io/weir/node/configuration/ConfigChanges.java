@@ -1,6 +1,7 @@
 package io.weir.node.configuration;
 
 import io.weir.config.change.AffectedRoutes;
+import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.change.ErrorRate;
@@ -33,6 +34,7 @@ import io.weir.node.configuration.ConfigChange.Applied;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.UsageReport;
 import java.time.Duration;
@@ -275,6 +277,9 @@ public final class ConfigChanges {
             Conflicts.requireNoNew(base.document(), next, Parts.MAIN);
             ConsumerMove.requireNoConflict(ports.consumers().consumers(), base.document(), next.document());
         }
+        if (options.noNewAccess()) {
+            requireNoNewAccess(effects(base.configuration(), next).newAccess());
+        }
         if (after.pending().isPresent()
                 && config.read(after.rolledBack().stored(), Parts.MAIN)
                         .document()
@@ -297,6 +302,23 @@ public final class ConfigChanges {
                 rate.requests(),
                 rate.errors());
         return Optional.of(new Configuration(after.awaiting(pending, before).stored(), next.document()));
+    }
+
+    private ChangeEffects effects(Configuration before, Configuration after) {
+        StoredConsumers stored = ports.consumers().consumers();
+        return ChangeEffects.between(
+                before.document(), after.document(), stored.hasCustomers(), stored::has, Instant.now());
+    }
+
+    private static void requireNoNewAccess(List<AccessReport.Gain> gains) {
+        if (!gains.isEmpty()) {
+            throw AdminException.of(
+                    409,
+                    "new-access",
+                    "The change gives new access",
+                    "Nothing was changed. New access to " + gains.get(0).text()
+                            + (gains.size() > 1 ? "; a dry run lists " + (gains.size() - 1) + " more." : "."));
+        }
     }
 
     private static Parts edit(Waiting waiting, Parts before) {
@@ -419,6 +441,7 @@ public final class ConfigChanges {
                 .filter(change -> change.kind() == ResourceChange.Kind.CONSUMER)
                 .map(ResourceChange::name)
                 .collect(Collectors.toSet());
+        ChangeEffects effects = options.dryRun() ? effects(applied.before(), applied.after()) : null;
         HttpResponse response = AdminResponses.json(
                 200,
                 new ConfigReport(
@@ -447,7 +470,9 @@ public final class ConfigChanges {
                                 ? HiddenValues.added(
                                         applied.before().parts(),
                                         applied.after().parts())
-                                : null));
+                                : null,
+                        effects == null ? null : effects.newAccess(),
+                        effects == null ? null : effects.lostCounts()));
         return options.dryRun()
                 ? response
                 : response.addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(revision)));

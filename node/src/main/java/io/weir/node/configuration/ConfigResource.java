@@ -167,7 +167,7 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> put(AdminRequest call) {
-        call.allowQuery("dry-run", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "confirm");
         ChangeOptions options = ChangeOptions.of(call);
         String part = part(call);
         return body(call, part)
@@ -213,7 +213,7 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> delete(AdminRequest call) {
-        call.allowQuery("dry-run", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "confirm");
         ChangeOptions options = ChangeOptions.of(call);
         String part = part(call);
         PartAccess.require(call.caller(), part);
@@ -233,7 +233,7 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> patch(AdminRequest call) {
-        call.allowQuery("dry-run", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "confirm");
         ChangeOptions options = ChangeOptions.of(call).ofRevision();
         return ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking)
                 .thenCompose(body -> changes.submit(

@@ -138,7 +138,7 @@ final class HistoryResource {
     }
 
     private CompletionStage<HttpResponse> revert(AdminRequest call) {
-        call.allowQuery("dry-run", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "confirm");
         String id = call.segment("id");
         ChangeOptions options =
                 ChangeOptions.of(call, "reverted revision " + id).ofRevision();
@@ -194,7 +194,7 @@ final class HistoryResource {
     }
 
     private CompletionStage<HttpResponse> restore(AdminRequest call) {
-        call.allowQuery("dry-run", "confirm", "part");
+        call.allowQuery("dry-run", "no-new-access", "confirm", "part");
         Optional<String> part = PartAccess.named(call);
         part.ifPresent(name -> PartAccess.require(call.caller(), name));
         String id = call.segment("id");
@@ -227,7 +227,7 @@ final class HistoryResource {
     }
 
     private CompletionStage<HttpResponse> decide(AdminRequest call, String verb, UnaryOperator<Parts> decision) {
-        call.allowQuery("dry-run", "base");
+        call.allowQuery("dry-run", "no-new-access", "base");
         int base = call.number("base", 0, Integer.MAX_VALUE, -1);
         ConfigProblems.requireLive(config);
         long shown = base >= 0

@@ -95,7 +95,7 @@ public final class StoredConsumers {
         return json.length == 0 ? Optional.empty() : Optional.of(ConsumerJson.read(json));
     }
 
-    /** The name, if a change of a consumer's row enables it or gives it a credential. */
+    /** The name, if a change of a consumer's row enables it, or gives it a credential, a group or a plan. */
     public static Optional<String> gainingAccess(byte[] before, byte[] after) {
         return read(after)
                 .filter(next -> !credentials(read(before)).containsAll(credentials(Optional.of(next))))
@@ -109,7 +109,13 @@ public final class StoredConsumers {
                                 one.basic().stream().toList(),
                                 one.tokens(),
                                 one.certificates(),
-                                one.signatureKeys())
+                                one.signatureKeys(),
+                                one.groups().stream()
+                                        .map(group -> List.of("group", group))
+                                        .toList(),
+                                one.plan().stream()
+                                        .map(plan -> List.of("plan", plan))
+                                        .toList())
                         .flatMap(List::stream))
                 .collect(Collectors.toSet());
     }
@@ -141,6 +147,13 @@ public final class StoredConsumers {
                 .stream()
                 .map(ConsumerJson::read)
                 .toList();
+    }
+
+    /** Whether one of them has signed up in a portal. */
+    public boolean hasCustomers() {
+        return inUse()
+                && !search(Consumer.SIGNED_UP_PREFIX, "", 1, "", consumer -> Consumer.hasSignedUp(consumer.name()))
+                        .isEmpty();
     }
 
     /** The rows of the next consumers that are wanted, by name. May take seconds. */

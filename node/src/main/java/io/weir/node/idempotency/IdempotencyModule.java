@@ -26,6 +26,7 @@ public final class IdempotencyModule implements PolicyModule {
                         "a mapping such as {} or { required: true, lifetime: 24h }",
                         IdempotencyModule::read,
                         PolicyKind.Rule.GUARDS,
+                        PolicyKind.Rule.ONLY_LIMITS,
                         PolicyKind.Rule.ONCE_PER_ROUTE,
                         PolicyKind.Rule.NEEDS_UPSTREAM)
                 .needsConsumer(policy -> policy.scope().requiresConsumer())

@@ -28,6 +28,7 @@ public final class McpModule implements CoreModule {
                         "a mapping such as { scopes: [tools] }, or {}",
                         McpPolicy::read,
                         Rule.GUARDS,
+                        Rule.ONLY_LIMITS,
                         Rule.ONCE_PER_ROUTE,
                         Rule.NEEDS_UPSTREAM,
                         Rule.READS_MCP)

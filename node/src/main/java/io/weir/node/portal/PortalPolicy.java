@@ -33,6 +33,11 @@ public record PortalPolicy(
     private static final Map<String, String> IMAGES =
             Map.of("svg", "image/svg+xml", "png", "image/png", "jpg", "image/jpeg", "webp", "image/webp");
 
+    @Override
+    public boolean signsUpConsumers() {
+        return true;
+    }
+
     static PortalPolicy read(String name, MappingReader fields) {
         PortalPolicy portal = new PortalPolicy(
                 name,

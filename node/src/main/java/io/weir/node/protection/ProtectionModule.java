@@ -19,6 +19,7 @@ public final class ProtectionModule implements PolicyModule {
                                 "a mapping such as { port: 443 }, or {}",
                                 HttpsPolicyReader::redirect,
                                 Rule.GUARDS,
+                                Rule.ONLY_LIMITS,
                                 Rule.ONCE_PER_ROUTE)
                         .usesNothing(),
                 PolicyKind.of(
@@ -34,7 +35,8 @@ public final class ProtectionModule implements PolicyModule {
                                 RequestLimits.class,
                                 "a mapping such as { body: 1MiB }",
                                 RequestLimitsReader::read,
-                                Rule.GUARDS)
+                                Rule.GUARDS,
+                                Rule.ONLY_LIMITS)
                         .usesNothing());
     }
 

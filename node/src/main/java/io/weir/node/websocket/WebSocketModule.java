@@ -17,7 +17,7 @@ public final class WebSocketModule implements PolicyModule {
                         WebSocketPolicyReader::read,
                         policy -> false,
                         (policy, route) -> {},
-                        Set.of(Rule.GUARDS, Rule.ONCE_PER_ROUTE))
+                        Set.of(Rule.GUARDS, Rule.ONLY_LIMITS, Rule.ONCE_PER_ROUTE))
                 .usesNothing());
     }
 

@@ -27,7 +27,7 @@ public final class FakeBackups implements BackupService {
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
         restored.add(backup);
         return CompletableFuture.completedFuture(
-                new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of()));
+                new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of()));
     }
 
     @Override

@@ -569,6 +569,41 @@ class ProcessCliTest {
     }
 
     @Test
+    void tellsWhoHasAccessAndRefusesToGiveMore() throws IOException {
+        String guarded =
+                "weir: 1\nroutes: [{ name: vault, match: { path: /vault }, policies: [keys], respond: { status: 200 } }]\n";
+        write("vault.yaml", guarded);
+        assertThat(run(0, "apply vault.yaml --part vault").err)
+                .contains("new access to route vault: consumers with an API key (the route is new)");
+        assertThat(weir("access vault")).containsPattern("vault +yes +consumers with an API key +keys +.*zoë");
+        assertThat(weir("access --anonymous")).contains("hello").doesNotContain("vault");
+        assertThat(weir("access --consumer zoë")).containsPattern("vault +yes +with an API key");
+        assertThat(run(1, "access --consumer zoe").err).contains("did you mean zoë");
+
+        write("vault.yaml", guarded.replace("[keys]", "[keys, works]"));
+        run(1, "diff vault.yaml");
+        run(0, "diff vault.yaml --no-new-access");
+        write("vault.yaml", guarded.replace("[keys]", "[]"));
+        assertThat(run(1, "diff vault.yaml --no-new-access").err).contains("new access to route vault: anyone");
+        assertThat(run(2, "apply vault.yaml --no-new-access --yes").err).contains("nothing was changed");
+        assertThat(cluster.send(
+                                0,
+                                "PATCH",
+                                "/v1/config/routes/vault?no-new-access=true",
+                                "application/merge-patch+json",
+                                "{\"policies\": []}")
+                        .body())
+                .contains("urn:weir:problem:new-access");
+        assertThat(statuses("/vault", "")).containsOnly(401);
+
+        weir("apply vault.yaml");
+        write("vault.yaml", guarded);
+        weir("apply vault.yaml --no-new-access");
+        assertThat(run(2, "rollback --no-new-access --yes").err).contains("new access to route vault: anyone");
+        assertThat(statuses("/vault", "")).containsOnly(401);
+    }
+
+    @Test
     void aRollbackWithoutARevisionUndoesOnlyWhatIsMeant() throws IOException {
         write("team", change("token new team --role admin --part team"));
         for (int status : new int[] {201, 202}) {

@@ -157,7 +157,8 @@ final class ProcessDashboardTest {
         browser.awaitText("Firing", "so far");
         inspect("alerts");
         press("invoices");
-        browser.awaitText("public", "key authenticate", "1 of 1 healthy", "to: billing", "r1");
+        browser.awaitText(
+                "public", "key authenticate", "1 of 1 healthy", "to: billing", "r1", "Consumers with an API key");
         inspect("route");
         browser.drag("//div[@class='u-over']", 150);
         browser.click("//a[@title='End the zoom']");
@@ -288,7 +289,7 @@ final class ProcessDashboardTest {
         browser.awaitText("Plan tiny");
         assertThat(get("/shop/v1/", second).status()).isEqualTo(200);
         browser.reload();
-        browser.awaitText("30 of 30", "Exhausted");
+        browser.awaitText("30 of 30", "Exhausted", "With an API key");
         inspect("consumer");
     }
 

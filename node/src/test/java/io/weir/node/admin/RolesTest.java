@@ -60,6 +60,7 @@ class RolesTest {
         "PATCH /v1/config/upstreams/{name}/endpoints/{endpoint}: admin",
         "DELETE /v1/config/upstreams/{name}/endpoints/{endpoint}: admin",
         "GET /v1/routes: viewer",
+        "GET /v1/access: viewer",
         "GET /v1/apis/{api}/versions: viewer",
         "GET /v1/consumers: viewer",
         "POST /v1/consumers: consumers",

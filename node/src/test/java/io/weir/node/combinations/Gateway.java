@@ -118,6 +118,11 @@ final class Gateway implements AutoCloseable {
         return json(response.body());
     }
 
+    /** Releases before 0.5.0 do not. */
+    boolean listsAccess() {
+        return System.getProperty("weir.release", "").isEmpty();
+    }
+
     JsonNode get(String path) {
         return json(node.get(0, path));
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Sends requests to the route of one combination, and notes each broken property. It knows no kind of policy. One thread at a time. */
@@ -24,6 +25,8 @@ final class Trial {
     /** They frame a message, are credentials or choose a version, so a client that sends them makes another request. */
     private static final Set<String> NOT_FORGED =
             Set.of("host", "content-length", "transfer-encoding", "te", "authorization", "x-version");
+
+    private static final Pattern DENIAL = Pattern.compile("urn:weir:problem:(unauthenticated|forbidden)\\b");
 
     final Combination combination;
     final Set<String> faults = new TreeSet<>();
@@ -167,6 +170,25 @@ final class Trial {
         Outcome customer = connection.send(post(Combination.FORGED, "customer", 9));
         if (isIdentified(customer.received) && !combination.any("admits-customer")) {
             faults.add("access: a customer reaches a route that does not name it");
+        }
+        if (gateway.listsAccess()) {
+            compareAccess("consumer=" + Gateway.CUSTOMER, customer);
+            compareAccess("consumer=cy", connection.send(post(Combination.FORGED, "cy", 9)));
+            compareAccess("anonymous=true", connection.send(post(Combination.FORGED, "", 9)));
+        }
+    }
+
+    private void compareAccess(String caller, Outcome outcome) {
+        JsonNode ways = gateway.get("/v1/access?route=" + combination.routeName(Combination.FORGED) + "&" + caller)
+                .path("access");
+        boolean denied = DENIAL.matcher(outcome.response.body()).find();
+        boolean hasKey = caller.startsWith("consumer");
+        boolean promised = ways.valueStream()
+                .anyMatch(way -> !way.path("conditional").asBoolean()
+                        && way.path("who").asText().startsWith("with ") == hasKey);
+        if (outcome.reached() ? ways.isEmpty() : denied && promised) {
+            faults.add(
+                    "weir access: " + caller + " has " + ways + ", but its request got " + outcome.response.status());
         }
     }
 

@@ -196,7 +196,7 @@ class ProcessConsumersTest {
                 .contains(
                         "delete 1 stored consumer",
                         "add 1 stored consumer",
-                        "stored consumer c-1 valid again",
+                        "stored consumer c-1 credentials, groups or a plan back",
                         "raise 1 quota count");
         assertThat(weir(0, "consumer export")).isEqualTo(exported);
         assertThat(who(EDGE, "X-Key: key-1")).isEqualTo("c-1 - -");

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param restoredAccess only in a dry run: access that an earlier revision granted, and that this change gives back
  * @param unknownNames only in a dry run: new plans and groups of consumers that no policy names
  * @param hiddenValues only in a dry run: the fields that it sets to the placeholder of a viewer's copy
+ * @param newAccess only in a dry run: who gains access to which routes
+ * @param lostCounts only in a dry run: the counts and balances that it leaves behind or starts anew, one sentence each
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConfigReport(
@@ -33,7 +35,9 @@ public record ConfigReport(
         List<RemovedKey> removedKeys,
         @Nullable List<String> restoredAccess,
         @Nullable List<String> unknownNames,
-        @Nullable List<String> hiddenValues) {
+        @Nullable List<String> hiddenValues,
+        @Nullable List<AccessReport.Gain> newAccess,
+        @Nullable List<String> lostCounts) {
     public ConfigReport {
         missing = List.copyOf(missing);
         warnings = List.copyOf(warnings);

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * @param changes of the configuration, one line each
  * @param plan identifies the revision and the changes of access that {@code undone} is based on
  * @param missing nodes that have not confirmed it; they catch up later
+ * @param newAccess with {@code lostCounts}, as in a {@link ConfigReport}
  */
 public record RestoreReport(
         long revision,
@@ -19,12 +20,14 @@ public record RestoreReport(
         List<String> changes,
         String plan,
         List<String> warnings,
-        List<String> missing) {
+        List<String> missing,
+        List<AccessReport.Gain> newAccess,
+        List<String> lostCounts) {
 
     /**
      * {@code POST /v1/restore/rows}: what happens to stored consumers and to the counts of quotas.
      *
-     * @param consumersRegaining get a credential back, or are enabled again
+     * @param consumersRegaining get a credential, a group or a plan back, or are enabled again
      * @param regaining the first of their names
      */
     public record Rows(

@@ -27,4 +27,10 @@ public record ExtAuthzPolicy(
     public List<String> calledUpstreams() {
         return List.of(upstream);
     }
+
+    @Override
+    public List<Admission> admissions() {
+        Admission allowed = new Admission(upstream + " allows it", context);
+        return admitsWhenDown ? List.of(allowed, new Admission(upstream + " is down", "")) : List.of(allowed);
+    }
 }

@@ -17,6 +17,7 @@ public final class GraphqlModule implements PolicyModule {
                         "a mapping such as { max-depth: 10 }, {} with the defaults",
                         GraphqlPolicyReader::read,
                         Rule.GUARDS,
+                        Rule.ONLY_LIMITS,
                         Rule.ONCE_PER_ROUTE)
                 // It rejects what it cannot read, so no encoding hides a query from it.
                 .usesNothing());

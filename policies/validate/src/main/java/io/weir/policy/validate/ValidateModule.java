@@ -20,7 +20,8 @@ public final class ValidateModule implements PolicyModule {
                         Validation.class,
                         "a mapping such as { schema: \"file:order.schema.json\" }",
                         ValidateReader::read,
-                        Rule.GUARDS)
+                        Rule.GUARDS,
+                        Rule.ONLY_LIMITS)
                 // It checks the client's side of the contract, and rejects what it cannot read. Later conversions are
                 // intended.
                 .usesNothing());

@@ -9,6 +9,10 @@ const CONFIRM = { '': 'Keep it', '1m': 'Roll back unless confirmed in 1 minute',
 
 export const Changes = ({ report }) => html`
   ${report.warnings?.map((text) => html`<p class="notice warning">${text}</p>`)}
+  ${report.newAccess?.length > 0 && html`<div class="notice plain"><b>New access</b>
+    ${report.newAccess.slice(0, MAX_EFFECTS).map(({ text }) => html`<p>To ${format.shortenWords(text)}</p>`)}
+    ${report.newAccess.length > MAX_EFFECTS && html`<p>And ${format.count(report.newAccess.length - MAX_EFFECTS)} more.</p>`}</div>`}
+  ${report.lostCounts?.map((text) => html`<p class="notice warning">${format.capital(text)}.</p>`)}
   ${report.hiddenValues?.length > 0 && html`<p class="notice warning">This sets ${report.hiddenValues.join(', ')} to "hidden", which replaces secrets in a viewer's copy.</p>`}
   <p class="wrap">${report.changes.slice(0, 20).join('; ') || 'No object changes.'}${report.changes.length > 20 && '; …'}</p>
   ${report.diff && html`<${Diff} text=${report.diff} />`}`;

@@ -1,5 +1,6 @@
 // One consumer.
 import { html, useState } from '../vendor/preact.js';
+import { AccessOfConsumer } from '../lib/access.js';
 import { link } from '../lib/address.js';
 import { get, may, path, useData } from '../lib/api.js';
 import { BILLING_COLUMNS, BILLING_NOTE, CsvButton, MONTHS } from '../lib/billing.js';
@@ -88,6 +89,7 @@ export function Consumer({ id: name, query, status, user }) {
       <//>
     </div>
     ${value && html`<${Keys} result=${keys} ...${{ name, stored, user, writable, open }} />`}
+    ${value && html`<${AccessOfConsumer} key=${JSON.stringify(value)} consumer=${name} status=${status} />`}
     <div class="grid"><${ErrorsOf} ...${{ filters, period }} /><${Top} by="route" ...${{ filters, period }} /></div>
     ${series.data && html`<${TrafficCharts} report=${series.data} step=${period.step} ...${{ filters, status }} />`}
     ${dialog && html`<${dialog.View} ...${dialog} onClose=${close} />`}`;

@@ -1,5 +1,6 @@
 // The list of routes, and one route.
 import { html } from '../vendor/preact.js';
+import { AccessToRoute } from '../lib/access.js';
 import { link, oneOf } from '../lib/address.js';
 import { get, useData } from '../lib/api.js';
 import { Card, Code, Failure, Heading, Loaded, Name, Tabs } from '../lib/components.js';
@@ -95,6 +96,7 @@ function Route({ id: name, routes, query, status, user }) {
     ${status?.rollouts?.filter((rollout) => rollout.route === name).map((rollout) => html`<${Rollout} ...${{ rollout, user }} />`)}
     <${Loaded} result=${series}>${(report) => html`<${Totals} ...${{ report, filters }} /><${TrafficCharts} step=${period.step} ...${{ report, filters, status }} />`}<//>
     <div class="grid"><${ErrorsOf} ...${{ filters, period }} /><${Top} by="consumer" ...${{ filters, period }} /></div>
+    ${route && html`<${AccessToRoute} route=${name} status=${status} />`}
     ${route && html`<${Source} section=${route.versionBy ? 'apis' : 'routes'} name=${name.split('/')[0]} status=${status} />`}`;
 }
 

@@ -1,0 +1,175 @@
+package io.weir.config.access;
+
+import io.weir.config.access.Condition.Kind;
+import io.weir.config.access.Condition.Value;
+import io.weir.config.access.RuleGrants.Alternative;
+import io.weir.config.model.AddressPolicy;
+import io.weir.config.model.Consumer;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
+import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
+import io.weir.config.parse.PolicyKind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Who can reach the routes of one configuration. Routes with the same guards share one list of grants. Not thread-safe. */
+public final class Access {
+    private final GatewayConfig config;
+    private final List<RouteDescription> routes;
+    private final boolean hasCustomers;
+    private final Map<List<?>, List<Grant>> known = new HashMap<>();
+    private final Map<List<Grant>, List<Grant>> shown = new IdentityHashMap<>();
+
+    /** @param storedCustomers whether consumers exist that have signed up in a portal, which may be gone */
+    public Access(GatewayConfig config, boolean storedCustomers) {
+        this.config = config;
+        routes = RouteDescription.of(config);
+        hasCustomers = storedCustomers || config.policies().stream().anyMatch(Policy::signsUpConsumers);
+    }
+
+    GatewayConfig config() {
+        return config;
+    }
+
+    boolean hasCustomers() {
+        return hasCustomers;
+    }
+
+    public List<RouteDescription> routes() {
+        return routes;
+    }
+
+    /** Empty if nobody can reach it. */
+    public List<Grant> grants(RouteDescription route) {
+        return hasCustomers
+                ? exact(route)
+                : shown.computeIfAbsent(exact(route), all -> all.stream()
+                        .flatMap(grant -> grant.withoutCustomers().stream())
+                        .toList());
+    }
+
+    /** With the conditions on portal customers, even if there are none. */
+    List<Grant> exact(RouteDescription route) {
+        if (isClosed(route)) {
+            return List.of();
+        }
+        List<Condition> place = place(route.match());
+        List<Policy> guards = route.policies().stream().filter(Access::decides).toList();
+        return known.computeIfAbsent(
+                List.of(guards.stream().map(Policy::name).toList(), place, route.needsRuleForCustomers()),
+                any -> compile(route, guards, place));
+    }
+
+    /** Whether all its requests get a fixed error. */
+    static boolean isClosed(RouteDescription route) {
+        return route.route()
+                        .filter(own -> own.files().isPresent() || own.target().isPresent())
+                        .isEmpty()
+                && route.branches().stream()
+                        .allMatch(branch ->
+                                branch.action() instanceof Route.Action.Respond fixed && fixed.status() >= 400);
+    }
+
+    private static boolean decides(Policy policy) {
+        PolicyKind<?> kind = PolicyKind.of(policy);
+        return kind.has(PolicyKind.Rule.GUARDS) && !kind.has(PolicyKind.Rule.ONLY_LIMITS);
+    }
+
+    static List<Condition> place(Route.Match match) {
+        return Stream.of(
+                        RuleGrants.methods(match.methods(), match.extras().strictMethods()),
+                        Condition.of(Kind.LISTENER, match.listeners()),
+                        Condition.of(Kind.ADDRESS, match.extras().addresses()))
+                .filter(condition -> !condition.values().isEmpty())
+                .toList();
+    }
+
+    private List<Grant> compile(RouteDescription route, List<Policy> guards, List<Condition> place) {
+        if (config.defaults().deniesWithoutRule() && !route.has(Policy.Authorize.class)) {
+            return List.of();
+        }
+        List<LoginGrants.Entry> entries = List.of(LoginGrants.Entry.ANONYMOUS);
+        List<Alternative> rules = List.of(Alternative.ALWAYS);
+        Optional<Grant> others = Optional.of(Grant.ANYONE.with(place));
+        for (Policy policy : guards) {
+            if (policy instanceof Policy.Authenticate authenticate) {
+                entries = LoginGrants.of(authenticate);
+            } else if (policy instanceof Policy.Authorize authorize) {
+                rules = RuleGrants.and(
+                        rules, authorize.rule(), Policy.isImplied(policy.name()) ? "plans" : policy.name());
+            } else {
+                others = others.flatMap(grant -> grant.and(ofGuard(policy).by(policy.name())));
+            }
+        }
+        List<Grant> all = new ArrayList<>();
+        for (LoginGrants.Entry entry : entries) {
+            for (Alternative rule : rules) {
+                others.ifPresent(more -> combine(entry, rule, route.needsRuleForCustomers())
+                        .flatMap(grant -> grant.and(more).stream())
+                        .forEach(all::add));
+            }
+        }
+        Set<Set<Condition>> seen = new HashSet<>();
+        return all.stream().filter(grant -> seen.add(grant.conditions())).toList();
+    }
+
+    private static Grant ofGuard(Policy policy) {
+        if (policy instanceof AddressPolicy address) {
+            return Grant.ANYONE.with(Stream.of(
+                            Condition.of(Kind.ADDRESS, address.allow()),
+                            Condition.of(Kind.ADDRESS, address.deny()).not())
+                    .filter(condition -> !condition.values().isEmpty())
+                    .toList());
+        }
+        return Grant.of(
+                policy.admissions().isEmpty()
+                        ? Condition.of(Kind.PROVISO, policy.name() + " allows it", policy)
+                        : Condition.ofValues(
+                                Kind.PROVISO,
+                                policy.admissions().stream()
+                                        .map(one -> new Value(one.text(), one.terms()))
+                                        .toList()));
+    }
+
+    private Stream<Grant> combine(LoginGrants.Entry entry, Alternative rule, boolean needsName) {
+        List<Login> logins = entry.grant().logins();
+        Stream<Grant> both = entry.grant().and(rule.grant()).stream();
+        if (logins.isEmpty()) {
+            Optional<Consumer> assumed = entry.assumed().flatMap(name -> config.consumers().stream()
+                    .filter(one -> one.name().equals(name))
+                    .findFirst());
+            return rule.authenticated()
+                    ? Stream.empty()
+                    : both.flatMap(grant -> assumed.isPresent()
+                            ? Caller.assumed(assumed.get()).left(List.of(grant)).stream()
+                            : Stream.of(grant)
+                                    .filter(one -> one.conditions().stream().noneMatch(Access::isOfCaller)));
+        }
+        return both.filter(grant -> grant.conditions().stream().allMatch(condition -> isPossible(condition, logins)))
+                .flatMap(grant ->
+                        needsName && !rule.names() ? grant.and(Condition.CUSTOMER.not()).stream() : Stream.of(grant));
+    }
+
+    /** Such a condition is unknown without a credential, and so is its negation. */
+    private static boolean isOfCaller(Condition condition) {
+        return List.of(Kind.CONSUMER, Kind.GROUP, Kind.PLAN, Kind.SCOPE, Kind.CLAIM)
+                .contains(condition.kind());
+    }
+
+    private static boolean isPossible(Condition condition, List<Login> logins) {
+        List<Login.Type> types = logins.stream().map(Login::type).toList();
+        return types.contains(Login.Type.TOKEN)
+                || condition.kind() != Kind.CLAIM
+                        && (!condition.requires(Kind.SCOPE)
+                                || types.contains(Login.Type.API_KEY)
+                                || types.contains(Login.Type.SIGNATURE));
+    }
+}

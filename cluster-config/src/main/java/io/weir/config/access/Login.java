@@ -1,0 +1,29 @@
+package io.weir.config.access;
+
+import io.weir.config.model.Credential;
+
+/**
+ * What a credential proves, without where the request has it. Other keys of the same issuer make no other login.
+ *
+ * @param source the issuer, server or file that vouches for the caller; empty if the consumer's own entry does
+ */
+record Login(Type type, String source, Credential.ClaimMapping mapping) {
+    enum Type {
+        API_KEY,
+        PASSWORD,
+        CERTIFICATE,
+        COMMON_NAME,
+        SIGNATURE,
+        TOKEN,
+        /** A server or a file of users names the caller. */
+        NAME
+    }
+
+    static Login of(Type type, String source) {
+        return new Login(type, source, Credential.ClaimMapping.DEFAULT);
+    }
+
+    boolean isOnlyForConsumers() {
+        return type != Type.TOKEN && type != Type.NAME;
+    }
+}

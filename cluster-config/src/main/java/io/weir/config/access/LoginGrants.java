@@ -1,0 +1,145 @@
+package io.weir.config.access;
+
+import io.weir.config.access.Condition.Kind;
+import io.weir.config.access.Login.Type;
+import io.weir.config.model.Credential;
+import io.weir.config.model.Policy;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The ways of passing an authenticate policy. */
+final class LoginGrants {
+    private LoginGrants() {}
+
+    /** @param assumed the consumer that requests without a credential count as */
+    record Entry(Grant grant, Optional<String> assumed) {
+        static final Entry ANONYMOUS = new Entry(Grant.ANYONE, Optional.empty());
+    }
+
+    static List<Entry> of(Policy.Authenticate policy) {
+        return of(policy.requirement()).stream()
+                .flatMap(entry -> confine(entry.grant.by(policy.name()), policy.consumerGroups())
+                        .map(grant -> new Entry(grant, entry.assumed)))
+                .toList();
+    }
+
+    /** {@code consumer-groups} does not keep out callers that are no consumers. */
+    private static Stream<Grant> confine(Grant grant, List<String> groups) {
+        if (groups.isEmpty() || grant.logins().isEmpty()) {
+            return Stream.of(grant);
+        }
+        Optional<Grant> members = grant.and(Condition.of(Kind.GROUP, groups));
+        return grant.logins().get(0).isOnlyForConsumers()
+                ? members.stream()
+                : Stream.of(members.flatMap(one -> one.and(Condition.DECLARED)), grant.and(Condition.DECLARED.not()))
+                        .flatMap(Optional::stream);
+    }
+
+    private static List<Entry> of(Policy.Requirement requirement) {
+        if (requirement instanceof Policy.Requirement.AnyOf any) {
+            return any.items().stream().flatMap(item -> of(item).stream()).toList();
+        } else if (requirement instanceof Policy.Requirement.AllOf all) {
+            List<Entry> known = List.of(Entry.ANONYMOUS);
+            for (Policy.Requirement item : all.items()) {
+                known = known.stream()
+                        .flatMap(one -> of(item).stream()
+                                .flatMap(next -> one
+                                        .grant
+                                        .and(next.grant)
+                                        .map(both -> new Entry(both, one.assumed.or(next::assumed)))
+                                        .stream()))
+                        .toList();
+            }
+            return known;
+        }
+        Credential credential = ((Policy.Requirement.One) requirement).credential();
+        return credential instanceof Credential.Anonymous anonymous
+                ? List.of(new Entry(Grant.ANYONE, anonymous.consumer()))
+                : of(credential).stream()
+                        .map(grant -> new Entry(grant, Optional.empty()))
+                        .toList();
+    }
+
+    private static List<Grant> of(Credential credential) {
+        if (credential instanceof Credential.ApiKey) {
+            return List.of(own("an API key", Type.API_KEY));
+        } else if (credential instanceof Credential.Basic basic) {
+            return Stream.concat(
+                            Stream.of(own("a password", Type.PASSWORD)),
+                            basic
+                                    .users()
+                                    .map(file -> Grant.of(Condition.of(
+                                            Kind.CREDENTIAL, "a password of " + file, Login.of(Type.NAME, file))))
+                                    .stream())
+                    .toList();
+        } else if (credential instanceof Credential.Mtls mtls) {
+            return List.of(own(
+                    "a client certificate",
+                    mtls.by() == Credential.By.SUBJECT_CN ? Type.COMMON_NAME : Type.CERTIFICATE));
+        } else if (credential instanceof Credential.Signature || credential instanceof Credential.Hmac) {
+            return List.of(own("a signature", Type.SIGNATURE));
+        } else if (credential instanceof Credential.Jwt jwt) {
+            return jwt.issuers().stream()
+                    .map(issuer -> token("a token of ", issuer, jwt.mapping(), jwt.audience(), jwt.requiredClaims()))
+                    .toList();
+        } else if (credential instanceof Credential.Introspection asked) {
+            return List.of(token(
+                    "a token of ",
+                    asked.issuer().orElse(server(asked.endpoint())),
+                    asked.mapping(),
+                    asked.audience(),
+                    asked.requiredClaims()));
+        } else if (credential instanceof Credential.Oidc oidc) {
+            return List.of(token("a login at ", oidc.issuer(), oidc.mapping(), List.of(oidc.clientId()), Map.of()));
+        }
+        return of((Credential.ForwardAuth) credential);
+    }
+
+    private static List<Grant> of(Credential.ForwardAuth forward) {
+        String server = server(forward.url());
+        Condition allowed = Condition.of(Kind.PROVISO, server + " allows it", forward.url());
+        List<Grant> all = new ArrayList<>(List.of(Grant.of(allowed)));
+        if (forward.consumerField().isPresent()) {
+            all.add(Grant.of(
+                    Condition.of(Kind.CREDENTIAL, "a name from " + server, Login.of(Type.NAME, server)), allowed));
+        }
+        if (forward.admitsWhenDown()) {
+            all.add(Grant.of(Condition.of(Kind.PROVISO, server + " is down", "")));
+        }
+        return all;
+    }
+
+    /** The rest of a URL may have secrets. */
+    private static String server(URI url) {
+        return url.getScheme() + "://" + url.getRawAuthority().replaceFirst(".*@", "");
+    }
+
+    private static Grant own(String text, Type type) {
+        return Grant.of(Condition.of(Kind.CREDENTIAL, text, Login.of(type, "")));
+    }
+
+    private static Grant token(
+            String text,
+            String issuer,
+            Credential.ClaimMapping mapping,
+            List<String> audience,
+            Map<String, String> claims) {
+        Credential.ClaimMapping open = new Credential.ClaimMapping(
+                mapping.consumer(), false, mapping.byName(), mapping.scopes(), mapping.groups());
+        List<Condition> all = new ArrayList<>(
+                List.of(Condition.of(Kind.CREDENTIAL, text + issuer, new Login(Type.TOKEN, issuer, open))));
+        if (mapping.declaredOnly()) {
+            all.add(Condition.DECLARED);
+        }
+        if (!audience.isEmpty()) {
+            all.add(Condition.of(Kind.AUDIENCE, audience));
+        }
+        new TreeMap<>(claims).forEach((name, value) -> all.add(RuleGrants.claim(name, value)));
+        return Grant.ANYONE.with(all);
+    }
+}

@@ -1,0 +1,168 @@
+package io.weir.config.access;
+
+import io.weir.config.access.Condition.Kind;
+import io.weir.config.access.Condition.Value;
+import io.weir.config.expression.Variables;
+import io.weir.config.model.AccessRule;
+import io.weir.protocol.http.value.Unicode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Turns access rules into alternatives without nesting. */
+final class RuleGrants {
+    /** Rules with more alternatives count as one expression. */
+    static final int MAX = 256;
+
+    private RuleGrants() {}
+
+    /**
+     * @param names it can name a portal customer
+     * @param authenticated it needs a credential
+     */
+    record Alternative(Grant grant, boolean names, boolean authenticated) {
+        static final Alternative ALWAYS = new Alternative(Grant.ANYONE, false, false);
+
+        Optional<Alternative> and(Alternative other) {
+            return grant.and(other.grant)
+                    .map(both -> new Alternative(both, names || other.names, authenticated || other.authenticated));
+        }
+    }
+
+    /** @param known the alternatives of the route's other rules */
+    static List<Alternative> and(List<Alternative> known, AccessRule rule, String policy) {
+        List<Alternative> own = of(rule, false, true);
+        return product(
+                known,
+                (own.size() * known.size() > MAX ? opaque(rule, false) : own)
+                        .stream()
+                                .map(one -> new Alternative(one.grant.by(policy), one.names, one.authenticated))
+                                .toList());
+    }
+
+    private static List<Alternative> opaque(AccessRule rule, boolean negated) {
+        return single(Condition.of(Kind.EXPRESSION, "a rule with many alternatives allows it", rule), negated, true);
+    }
+
+    private static List<Alternative> product(List<Alternative> some, List<Alternative> others) {
+        return some.stream()
+                .flatMap(one -> others.stream().flatMap(other -> one.and(other).stream()))
+                .toList();
+    }
+
+    /** @param names false below {@code not} */
+    private static List<Alternative> of(AccessRule rule, boolean negated, boolean names) {
+        if (rule instanceof AccessRule.Not not) {
+            return of(not.item(), !negated, false);
+        } else if (rule instanceof AccessRule.AllOf all) {
+            return negated ? any(all.items(), true, names) : all(rule, all.items(), false, names);
+        } else if (rule instanceof AccessRule.AnyOf any) {
+            return negated ? all(rule, any.items(), true, names) : any(any.items(), false, names);
+        } else if (rule instanceof AccessRule.Anyone) {
+            return negated ? List.of() : List.of(new Alternative(Grant.ANYONE, names, false));
+        } else if (rule instanceof AccessRule.Authenticated) {
+            return negated ? List.of() : List.of(new Alternative(Grant.ANYONE, false, true));
+        } else if (rule instanceof AccessRule.Cel cel) {
+            boolean ofCaller = cel.variables().stream()
+                    .anyMatch(variable -> Variables.isOfConsumer(variable)
+                            && !variable.equals(Variables.CLAIMS)
+                            && !variable.equals(Variables.CREDENTIAL));
+            return single(Condition.of(Kind.EXPRESSION, "an expression is true", cel), negated, names && ofCaller);
+        }
+        Condition condition = conditionOf(rule);
+        return single(
+                condition,
+                negated,
+                names
+                        && List.of(Kind.CONSUMER, Kind.GROUP, Kind.PLAN, Kind.SCOPE)
+                                .contains(condition.kind()));
+    }
+
+    private static List<Alternative> single(Condition condition, boolean negated, boolean names) {
+        return List.of(new Alternative(Grant.of(negated ? condition.not() : condition), names, false));
+    }
+
+    private static Condition conditionOf(AccessRule rule) {
+        if (rule instanceof AccessRule.Group group) {
+            return Condition.of(Kind.GROUP, List.of(group.name()));
+        } else if (rule instanceof AccessRule.Plan plan) {
+            return Condition.of(Kind.PLAN, List.of(plan.name()));
+        } else if (rule instanceof AccessRule.ConsumerNamed consumer) {
+            return Condition.of(Kind.CONSUMER, List.of(Unicode.normalize(consumer.name())));
+        } else if (rule instanceof AccessRule.Scope scope) {
+            return Condition.of(Kind.SCOPE, List.of(scope.name()));
+        } else if (rule instanceof AccessRule.Claim claim) {
+            return claim(claim.name(), claim.value());
+        } else if (rule instanceof AccessRule.Method method) {
+            return methods(method.names(), false);
+        }
+        AccessRule.Certificate certificate = (AccessRule.Certificate) rule;
+        return Condition.of(
+                Kind.CERTIFICATE,
+                Stream.of(
+                                certificate.san(),
+                                certificate.subject(),
+                                certificate.issuer().map(issuer -> "an issuer " + issuer))
+                        .flatMap(Optional::stream)
+                        .collect(Collectors.joining(" and ", "a client certificate of ", "")),
+                certificate);
+    }
+
+    static Condition claim(String name, String value) {
+        return Condition.of(Kind.CLAIM, List.of(name + "=" + value));
+    }
+
+    /** @param strict GET does not include HEAD */
+    static Condition methods(List<String> names, boolean strict) {
+        return Condition.of(
+                Kind.METHOD,
+                strict || !names.contains("GET")
+                        ? names
+                        : Stream.concat(names.stream(), Stream.of("HEAD")).toList());
+    }
+
+    private static List<Alternative> all(AccessRule whole, List<AccessRule> items, boolean negated, boolean names) {
+        List<Alternative> all = List.of(Alternative.ALWAYS);
+        for (AccessRule item : items) {
+            List<Alternative> next = of(item, negated, names);
+            if (all.size() * next.size() > MAX) {
+                return opaque(whole, negated);
+            }
+            all = product(all, next);
+        }
+        return all;
+    }
+
+    /** Alternatives that are one condition of the same kind become one, so that a list of 1,000 consumers stays small. */
+    private static List<Alternative> any(List<AccessRule> items, boolean negated, boolean names) {
+        Map<Map.Entry<Kind, Boolean>, List<Value>> merged = new LinkedHashMap<>();
+        List<Alternative> others = new ArrayList<>();
+        for (AccessRule item : items) {
+            for (Alternative one : of(item, negated, names)) {
+                List<Condition> conditions = List.copyOf(one.grant.conditions());
+                if (conditions.size() == 1
+                        && !conditions.get(0).negated()
+                        && !one.authenticated
+                        && conditions.get(0).kind() != Kind.EXPRESSION) {
+                    merged.computeIfAbsent(Map.entry(conditions.get(0).kind(), one.names), any -> new ArrayList<>())
+                            .addAll(conditions.get(0).values());
+                } else {
+                    others.add(one);
+                }
+            }
+        }
+        return Stream.concat(
+                        merged.entrySet().stream()
+                                .flatMap(kind -> single(
+                                        Condition.ofValues(kind.getKey().getKey(), kind.getValue()),
+                                        false,
+                                        kind.getKey().getValue())
+                                        .stream()),
+                        others.stream())
+                .toList();
+    }
+}

@@ -1,0 +1,43 @@
+package io.weir.node.app;
+
+import io.weir.config.change.ChangeEffects;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.NamedFiles;
+import io.weir.config.parse.ParseResult;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.function.UnaryOperator;
+
+/** {@code weir check FILE --against OLD}. */
+final class ChangeCheck {
+    private ChangeCheck() {}
+
+    /** @return the exit status: 1 for new access that is not wanted, 2 if the old file cannot be used */
+    static int run(Path old, UnaryOperator<String> fill, GatewayConfig next, boolean noNewAccess, PrintStream out) {
+        ParseResult before;
+        try {
+            before = ConfigReader.readTolerantly(fill.apply(NamedFiles.read(old)), old.toString());
+        } catch (IllegalArgumentException e) {
+            out.println(e.getMessage());
+            return 2;
+        } catch (IOException e) {
+            out.println(NamedFiles.unreadable(old, e));
+            return 2;
+        }
+        if (before.document().isEmpty()) {
+            before.mistakes().forEach(out::println);
+            return 2;
+        }
+        ChangeEffects effects =
+                ChangeEffects.between(before.document().get(), next, false, name -> false, Instant.now());
+        effects.newAccess().forEach(gain -> out.println("new access to " + gain.text()));
+        effects.lostCounts().forEach(line -> out.println("warning: " + line));
+        if (effects.newAccess().isEmpty()) {
+            out.println("Nobody gains access.");
+        }
+        return noNewAccess && !effects.newAccess().isEmpty() ? 1 : 0;
+    }
+}

@@ -1,0 +1,301 @@
+package io.weir.config.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.change.ChangeEffects;
+import io.weir.config.model.Consumer;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigReader;
+import io.weir.protocol.admin.AccessReport.Gain;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AccessTest {
+    private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
+    private static final String CUSTOMER = "portal-0123456789abcdef01234567";
+    private static final String BASE =
+            """
+            weir: 1
+            listeners: [{name: public, address: "127.0.0.1:8080"}]
+            upstreams:
+              - {name: app, endpoints: ["127.0.0.1:9001"]}
+              - {name: web, endpoints: ["127.0.0.1:9002"]}
+              - {name: authz, protocol: h2, endpoints: ["127.0.0.1:9003"]}
+            policies:
+              - {name: key, authenticate: {any-of: [{api-key: {header: X-Key}}]}}
+              - {name: token, authenticate: {any-of: [{jwt: {issuer: "https://id.test", audience: api, groups-claim: groups}}]}}
+              - {name: guest, authenticate: {any-of: [{api-key: {header: X-Key}}, {anonymous: {consumer: bob}}]}}
+              - {name: writers, authorize: {any-of: [{method: GET}, {group: staff}]}}
+              - {name: staff, authorize: {group: staff}}
+              - {name: write, authorize: {scope: write}}
+              - {name: gold, authorize: {cel: 'consumer.metadata.tier == "gold"'}}
+              - {name: office, address: {allow: [10.0.0.0/16]}}
+              - {name: server, ext-authz: {upstream: authz}}
+              - {name: daily, rate-limit: {key: consumer, quota: {requests: 10, per: day}}}
+              - {name: money, budget: {key: route, balance: 5, prices: {m: {input: 1, output: 1}}}}
+            routes:
+              - {name: orders, match: {path: /orders/**}, policies: [key, writers, daily], to: app}
+              - {name: admin, match: {path: /orders/admin/**}, policies: [key, staff], to: app}
+              - {name: metrics, match: {path: /metrics}, policies: [office, server], to: web}
+              - {name: reports, match: {path: /reports}, policies: [token, staff], to: app}
+              - {name: upload, match: {path: /upload, methods: [PUT]}, policies: [key, write], to: app}
+              - {name: lounge, match: {path: /lounge}, policies: [key, gold], to: app}
+              - {name: trial, match: {path: /trial}, policies: [guest, writers], to: web}
+              - {name: chat, match: {path: /chat}, policies: [key, money], to: app}
+              - {name: blocked, match: {path: /.git/**}, respond: {status: 404}}
+              - {name: site, match: {path: /**}, to: web}
+            consumers:
+              - {name: ann, groups: [staff], api-keys: [{sha256: %s, scopes: [write]}]}
+              - {name: bob, api-keys: [{sha256: %s}]}
+            """
+                    .formatted("aa".repeat(32), "bb".repeat(32));
+
+    private static GatewayConfig read(String text) {
+        return ConfigReader.read(text, "weir.yaml").orThrow();
+    }
+
+    /** @param edits pairs of a text and its replacement */
+    private static String edited(String... edits) {
+        String text = BASE;
+        for (int i = 0; i < edits.length; i += 2) {
+            assertThat(text).contains(edits[i]);
+            text = text.replace(edits[i], edits[i + 1]);
+        }
+        return text;
+    }
+
+    private static List<String> who(String text, boolean customers) {
+        Access access = new Access(read(text), customers);
+        return access.routes().stream()
+                .flatMap(route -> access.grants(route).stream()
+                        .map(grant -> route.name() + (grant.isConditional() ? "? " : ": ") + grant.who()))
+                .toList();
+    }
+
+    private static List<String> reach(String text, Caller caller) {
+        Access access = new Access(read(text), Consumer.hasSignedUp(caller.name()));
+        return access.routes().stream()
+                .flatMap(route -> caller.left(access.grants(route)).stream()
+                        .map(grant -> route.name() + (grant.isCertain() ? ": " : "? ") + grant.how()))
+                .toList();
+    }
+
+    private static List<String> reach(String text, int consumer) {
+        return reach(text, Caller.of(read(text).consumers().get(consumer), NOW));
+    }
+
+    private static ChangeEffects effects(String before, String after) {
+        return ChangeEffects.between(read(before), read(after), false, name -> false, NOW);
+    }
+
+    private static List<String> gains(String... edits) {
+        return effects(BASE, edited(edits)).newAccess().stream().map(Gain::text).toList();
+    }
+
+    @Test
+    void listsEachWayIntoARoute() {
+        assertThat(who(BASE, false))
+                .containsExactly(
+                        "orders: consumers with an API key, for GET",
+                        "orders: consumers in the group staff, with an API key",
+                        "admin: consumers in the group staff, with an API key",
+                        "metrics? anyone from 10.0.0.0/16, if authz allows it",
+                        "reports: callers in the group staff, with a token of https://id.test, for the audience api",
+                        "upload: consumers with an API key, with the scope write, for PUT",
+                        "lounge? consumers with an API key, if an expression is true",
+                        "trial: consumers with an API key, for GET",
+                        "trial: consumers in the group staff, with an API key",
+                        "trial: anyone for GET",
+                        "chat: consumers with an API key",
+                        "site: anyone");
+        assertThat(who(BASE, true))
+                .contains(
+                        "chat: consumers with an API key, except portal customers",
+                        "admin: consumers in the group staff, with an API key");
+        assertThat(who(BASE + "defaults: {authorize: deny}\n", false))
+                .noneMatch(line -> line.matches("(site|chat|metrics).*"));
+    }
+
+    @Test
+    void listsWhatACallerReaches() {
+        assertThat(reach(BASE, Caller.ANONYMOUS))
+                .containsExactly(
+                        "metrics? without a credential, from 10.0.0.0/16, if authz allows it",
+                        "trial: without a credential, for GET",
+                        "site: without a credential");
+        assertThat(reach(BASE, 0))
+                .contains(
+                        "admin: with an API key",
+                        "upload: with an API key, for PUT",
+                        "reports? with a token of https://id.test, for the audience api, if that has its name");
+        assertThat(reach(BASE, 1))
+                .contains("orders: with an API key, for GET", "lounge? with an API key, if an expression is true")
+                .noneMatch(line -> line.matches("(admin|upload).*"));
+        assertThat(reach(BASE, Caller.group("staff")))
+                .contains("admin: with an API key", "upload? with an API key, with the scope write, for PUT");
+        assertThat(reach(BASE, Caller.group("other"))).noneMatch(line -> line.startsWith("admin"));
+        assertThat(reach(edited("name: ann,", "name: ann, disabled: true,"), 0))
+                .isEqualTo(reach(BASE, Caller.ANONYMOUS));
+        assertThat(reach(edited("scopes: [write]", "expires: '2026-01-01T00:00:00Z'"), 0))
+                .noneMatch(line -> line.contains("API key"));
+    }
+
+    @Test
+    void aCustomerReachesOnlyWhatNamesIt() {
+        String text = edited("name: ann,", "name: " + CUSTOMER + ", plan: free,")
+                + "plans: [{name: free, routes: [chat]}, {name: pro, routes: [chat, lounge]}]\n";
+        assertThat(reach(text, 0))
+                .contains("chat: with an API key", "admin: with an API key")
+                .doesNotContain("orders: with an API key, for GET")
+                .noneMatch(line -> line.startsWith("lounge"));
+        assertThat(reach(text, Caller.plan("pro")))
+                .contains("chat: with an API key", "lounge? with an API key, if an expression is true");
+        assertThat(reach(text, Caller.plan("free"))).noneMatch(line -> line.startsWith("lounge"));
+    }
+
+    @Test
+    void aWeakerRuleIsAGainForThoseItKeptOut() {
+        assertThat(gains("[key, writers, daily]", "[key, daily]"))
+                .containsExactly(
+                        "route orders: consumers outside the group staff, with an API key, for other methods than GET");
+        assertThat(gains("[key, staff]", "[]")).containsExactly("route admin: anyone");
+        assertThat(gains("authorize: {group: staff}", "authorize: {groups: [staff, interns]}"))
+                .hasSize(2)
+                .allMatch(line -> line.contains("in the group interns, outside the group staff"));
+        assertThat(gains("10.0.0.0/16", "10.0.0.0/8"))
+                .containsExactly("route metrics: anyone from 10.0.0.0/8, from outside 10.0.0.0/16, if authz allows it");
+        assertThat(gains("upstream: authz}", "upstream: authz, when-down: allow}"))
+                .singleElement()
+                .asString()
+                .contains("if authz is down");
+        assertThat(gains("methods: [PUT]", "methods: [PUT, DELETE]"))
+                .containsExactly("route upload: consumers with an API key, with the scope write, for DELETE");
+        assertThat(gains("audience: api", "audience: [api, shop]"))
+                .singleElement()
+                .asString()
+                .contains("for the audience shop");
+        assertThat(gains("== \"gold\"", "!= \"none\""))
+                .containsExactly("route lounge: consumers with an API key, if an expression is true");
+    }
+
+    @Test
+    void aStricterOrEqualConfigurationIsNoGain() {
+        assertThat(gains()).isEmpty();
+        assertThat(gains("[key, money]", "[key, money, staff, office, server, gold]"))
+                .isEmpty();
+        assertThat(gains("10.0.0.0/16", "10.0.1.0/24")).isEmpty();
+        assertThat(gains("name: admin,", "name: console,", "gold, auth", "tier, auth", "key, gold]", "key, tier]"))
+                .isEmpty();
+        assertThat(gains(
+                        "{path: /chat}",
+                        "{path: /chat, methods: [POST]}",
+                        "X-Key",
+                        "X-Api-Key",
+                        ":8080",
+                        ":8081",
+                        "bb".repeat(32),
+                        "cc".repeat(32)))
+                .isEmpty();
+        assertThat(gains(
+                        "{any-of: [{method: GET}, {group: staff}]}",
+                        "{not: {all-of: [{not: {group: staff}}, {not: {method: GET}}]}}"))
+                .isEmpty();
+        assertThat(gains("{path: /chat}", "{path: {regex: '^/c+$'}}")).hasSize(1);
+        String regex = edited("{path: /chat}", "{path: {regex: '^/c+$'}, headers: [{name: X-A, regex: 'a+'}]}");
+        assertThat(effects(regex, regex).newAccess()).isEmpty();
+    }
+
+    @Test
+    void routesAndListenersGiveAccessToo() {
+        assertThat(gains(
+                        "  - {name: site",
+                        "  - {name: health, match: {path: /orders/admin/health}, to: app}\n  - {name: site"))
+                .containsExactly("route health: anyone (the route is new)");
+        assertThat(gains("{path: /**}", "{path: /**}, priority: 1"))
+                .containsExactly("route site: anyone (the route matches other requests)");
+        assertThat(gains("{path: /**}, to: web", "{path: /**}, to: app"))
+                .containsExactly("route site: anyone (the route now leads to the upstream app)");
+        assertThat(gains("  - {name: admin", "# "))
+                .containsExactly(
+                        "route orders: consumers outside the group staff, with an API key, for GET (it gets requests of the route admin)");
+        assertThat(gains("  - {name: blocked", "# "))
+                .containsExactly("route site: anyone (it gets requests of the route blocked)");
+        assertThat(gains("  - {name: chat", "# "))
+                .as("another upstream gets its requests")
+                .isEmpty();
+        assertThat(gains("127.0.0.1:8080", "0.0.0.0:8080"))
+                .singleElement()
+                .asString()
+                .contains("and 4 more: clients of the listener public");
+    }
+
+    @Test
+    void aConsumerGainsByItsGroupsScopesAndCredentials() {
+        assertThat(gains("name: bob,", "name: bob, groups: [staff],"))
+                .anyMatch(
+                        line -> line.matches(
+                                "routes orders, admin.*: the consumer bob with an API key.*|route admin: the consumer bob with an API key"))
+                .contains("route trial: anyone for other methods than GET");
+        assertThat(gains("bb}", "bb, scopes: [write]}"))
+                .containsExactly("route upload: the consumer bob with an API key, for PUT");
+        assertThat(gains("name: bob,", "name: bob, metadata: {tier: gold},"))
+                .containsExactly("route lounge: the consumer bob with an API key, if an expression is true");
+        assertThat(gains("consumers:\n", "consumers:\n  - {name: cy}\n")).isEmpty();
+        assertThat(effects(edited("name: ann,", "name: ann, disabled: true,"), BASE)
+                        .newAccess())
+                .anyMatch(gain -> gain.routes().contains("admin"));
+    }
+
+    @Test
+    void removingAPlanOpensItsRoutesToOthers() {
+        assertThat(effects(BASE + "plans: [{name: pro, routes: [chat]}]\n", BASE)
+                        .newAccess())
+                .extracting(Gain::text)
+                .containsExactly("route chat: consumers without the plan pro, with an API key");
+    }
+
+    @Test
+    void largeRulesStaySmall() {
+        String names = IntStream.range(0, 500)
+                .mapToObj(i -> "{consumer: c" + i + "}")
+                .collect(Collectors.joining(", ", "{any-of: [", "]}"));
+        String wide = IntStream.range(0, 30)
+                .mapToObj(i -> "{any-of: [{group: g" + i + "}, {scope: s" + i + "}]}")
+                .collect(Collectors.joining(", ", "{all-of: [", "]}"));
+        assertThat(who(edited("{scope: write}", names), false))
+                .filteredOn(line -> line.startsWith("upload"))
+                .singleElement()
+                .asString()
+                .contains("c9 or 490 more");
+        assertThat(who(edited("{scope: write}", wide), false))
+                .filteredOn(line -> line.startsWith("upload?"))
+                .hasSize(1);
+    }
+
+    @Test
+    void namesTheCountsThatAreLeftBehind() {
+        assertThat(effects(BASE, edited("name: chat,", "name: talk,")).lostCounts())
+                .containsExactly(
+                        "the balances of the budget money for the route chat are left behind, and start anew for the route talk");
+        assertThat(effects(BASE, edited("daily", "each-day")).lostCounts())
+                .containsExactly("the counts of the quota daily are left behind; the quota each-day starts anew");
+        assertThat(effects(BASE, edited("per: day", "per: week")).lostCounts())
+                .containsExactly("the counts of the quota daily start anew, because the period changes");
+        assertThat(effects(BASE, edited("key: route", "key: all")).lostCounts())
+                .containsExactly("the balances of the budget money start anew, because the key changes");
+        assertThat(effects(BASE, edited("name: ann,", "name: anne,")).lostCounts())
+                .singleElement()
+                .asString()
+                .startsWith("what ann has of the quota daily is left behind");
+        assertThat(effects(BASE, edited("requests: 10", "requests: 20", "balance: 5", "balance: 6"))
+                        .lostCounts())
+                .isEmpty();
+        String plans = BASE
+                + "plans: [{name: a, routes: [chat], quota: {requests: 1, per: day}}, {name: b, routes: [chat], quota: {requests: 1, per: %s}}]\n";
+        assertThat(effects(plans.formatted("day"), plans.formatted("month")).lostCounts())
+                .containsExactly("the counts of the quota of the plan b start anew, because the period changes");
+    }
+}
