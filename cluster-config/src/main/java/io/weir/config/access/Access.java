@@ -26,7 +26,7 @@ public final class Access {
     private final List<RouteDescription> routes;
     private final boolean hasCustomers;
     private final Map<List<?>, List<Grant>> known = new HashMap<>();
-    private final Map<List<Grant>, List<Grant>> shown = new IdentityHashMap<>();
+    private final IdentityHashMap<List<Grant>, List<Grant>> shown = new IdentityHashMap<>();
 
     /** @param storedCustomers whether consumers exist that have signed up in a portal, which may be gone */
     public Access(GatewayConfig config, boolean storedCustomers) {
@@ -165,11 +165,11 @@ public final class Access {
     }
 
     private static boolean isPossible(Condition condition, List<Login> logins) {
-        List<Login.Type> types = logins.stream().map(Login::type).toList();
-        return types.contains(Login.Type.TOKEN)
+        List<Login.CredentialType> types = logins.stream().map(Login::type).toList();
+        return types.contains(Login.CredentialType.TOKEN)
                 || condition.kind() != Kind.CLAIM
                         && (!condition.requires(Kind.SCOPE)
-                                || types.contains(Login.Type.API_KEY)
-                                || types.contains(Login.Type.SIGNATURE));
+                                || types.contains(Login.CredentialType.API_KEY)
+                                || types.contains(Login.CredentialType.SIGNATURE));
     }
 }

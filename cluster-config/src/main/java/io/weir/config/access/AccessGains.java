@@ -30,7 +30,8 @@ public final class AccessGains {
     private final Map<Heading, Set<String>> routes = new LinkedHashMap<>();
 
     /** Routes share their lists of grants, so most pairs of lists are compared once. */
-    private final Map<List<Grant>, Map<List<Grant>, List<Grant>>> differences = new IdentityHashMap<>();
+    private final IdentityHashMap<List<Grant>, IdentityHashMap<List<Grant>, List<Grant>>> differences =
+            new IdentityHashMap<>();
 
     private record Heading(String who, boolean conditional, String reason) {}
 

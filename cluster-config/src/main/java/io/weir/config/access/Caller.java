@@ -1,7 +1,7 @@
 package io.weir.config.access;
 
 import io.weir.config.access.Condition.Kind;
-import io.weir.config.access.Login.Type;
+import io.weir.config.access.Login.CredentialType;
 import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Consumer;
@@ -31,7 +31,7 @@ public record Caller(
         String name,
         Set<String> groups,
         String plan,
-        Map<Type, Set<Set<String>>> credentials,
+        Map<CredentialType, Set<Set<String>>> credentials,
         Set<String> issuers,
         List<?> attributes) {
     public static final Caller ANONYMOUS = of(Role.ANONYMOUS, "", Set.of(), "");
@@ -83,23 +83,23 @@ public record Caller(
         if (consumer.disabled()) {
             return ANONYMOUS;
         }
-        Map<Type, Set<Set<String>>> held = new HashMap<>();
+        Map<CredentialType, Set<Set<String>>> held = new HashMap<>();
         held.put(
-                Type.API_KEY,
+                CredentialType.API_KEY,
                 consumer.apiKeys().stream()
                         .filter(key -> !revokedApiKey.test(key.sha256())
                                 && key.expires().map(now::isBefore).orElse(true))
                         .map(key -> Set.copyOf(key.scopes()))
                         .collect(Collectors.toSet()));
         held.put(
-                Type.SIGNATURE,
+                CredentialType.SIGNATURE,
                 consumer.signatureKeys().stream()
                         .filter(key -> !revokedSignatureKey.test(key.id())
                                 && key.expires().map(now::isBefore).orElse(true))
                         .map(key -> Set.copyOf(key.scopes()))
                         .collect(Collectors.toSet()));
-        held.put(Type.PASSWORD, consumer.basic().isPresent() ? NO_SCOPES : Set.of());
-        held.put(Type.CERTIFICATE, consumer.certificates().isEmpty() ? Set.of() : NO_SCOPES);
+        held.put(CredentialType.PASSWORD, consumer.basic().isPresent() ? NO_SCOPES : Set.of());
+        held.put(CredentialType.CERTIFICATE, consumer.certificates().isEmpty() ? Set.of() : NO_SCOPES);
         return new Caller(
                 Role.CONSUMER,
                 consumer.name(),
@@ -143,14 +143,15 @@ public record Caller(
             return left(grant, Set.of()).stream();
         }
         Login first = logins.get(0);
-        Set<Set<String>> held = first.type() == Type.TOKEN
+        Set<Set<String>> held = first.type() == CredentialType.TOKEN
                 ? declares(first.source()) ? NO_SCOPES : Set.of()
                 : credentials.getOrDefault(
-                        first.type() == Type.COMMON_NAME ? Type.CERTIFICATE : first.type(), Set.of());
+                        first.type() == CredentialType.COMMON_NAME ? CredentialType.CERTIFICATE : first.type(),
+                        Set.of());
         if (!held.isEmpty()) {
             return held.stream().flatMap(scopes -> left(grant, scopes).stream());
         }
-        boolean byName = first.type() == Type.COMMON_NAME
+        boolean byName = first.type() == CredentialType.COMMON_NAME
                 ? role == Role.CONSUMER
                 : role != Role.ANONYMOUS
                         && !first.isOnlyForConsumers()
@@ -194,7 +195,7 @@ public record Caller(
             case SCOPE ->
                 scopes.stream().anyMatch(condition::has)
                         ? Truth.YES
-                        : logins.size() > 1 || logins.stream().anyMatch(login -> login.type() == Type.TOKEN)
+                        : logins.size() > 1 || logins.stream().anyMatch(login -> login.type() == CredentialType.TOKEN)
                                 ? Truth.OPEN
                                 : Truth.NO;
             default -> Truth.OPEN;

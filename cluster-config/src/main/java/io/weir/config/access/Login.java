@@ -7,8 +7,8 @@ import io.weir.config.model.Credential;
  *
  * @param source the issuer, server or file that vouches for the caller; empty if the consumer's own entry does
  */
-record Login(Type type, String source, Credential.ClaimMapping mapping) {
-    enum Type {
+record Login(CredentialType type, String source, Credential.ClaimMapping mapping) {
+    enum CredentialType {
         API_KEY,
         PASSWORD,
         CERTIFICATE,
@@ -19,11 +19,11 @@ record Login(Type type, String source, Credential.ClaimMapping mapping) {
         NAME
     }
 
-    static Login of(Type type, String source) {
+    static Login of(CredentialType type, String source) {
         return new Login(type, source, Credential.ClaimMapping.DEFAULT);
     }
 
     boolean isOnlyForConsumers() {
-        return type != Type.TOKEN && type != Type.NAME;
+        return type != CredentialType.TOKEN && type != CredentialType.NAME;
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.config.access;
 
 import io.weir.config.access.Condition.Kind;
-import io.weir.config.access.Login.Type;
+import io.weir.config.access.Login.CredentialType;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import java.net.URI;
@@ -67,22 +67,24 @@ final class LoginGrants {
 
     private static List<Grant> of(Credential credential) {
         if (credential instanceof Credential.ApiKey) {
-            return List.of(own("an API key", Type.API_KEY));
+            return List.of(own("an API key", CredentialType.API_KEY));
         } else if (credential instanceof Credential.Basic basic) {
             return Stream.concat(
-                            Stream.of(own("a password", Type.PASSWORD)),
+                            Stream.of(own("a password", CredentialType.PASSWORD)),
                             basic
                                     .users()
                                     .map(file -> Grant.of(Condition.of(
-                                            Kind.CREDENTIAL, "a password of " + file, Login.of(Type.NAME, file))))
+                                            Kind.CREDENTIAL,
+                                            "a password of " + file,
+                                            Login.of(CredentialType.NAME, file))))
                                     .stream())
                     .toList();
         } else if (credential instanceof Credential.Mtls mtls) {
             return List.of(own(
                     "a client certificate",
-                    mtls.by() == Credential.By.SUBJECT_CN ? Type.COMMON_NAME : Type.CERTIFICATE));
+                    mtls.by() == Credential.By.SUBJECT_CN ? CredentialType.COMMON_NAME : CredentialType.CERTIFICATE));
         } else if (credential instanceof Credential.Signature || credential instanceof Credential.Hmac) {
-            return List.of(own("a signature", Type.SIGNATURE));
+            return List.of(own("a signature", CredentialType.SIGNATURE));
         } else if (credential instanceof Credential.Jwt jwt) {
             return jwt.issuers().stream()
                     .map(issuer -> token("a token of ", issuer, jwt.mapping(), jwt.audience(), jwt.requiredClaims()))
@@ -106,7 +108,8 @@ final class LoginGrants {
         List<Grant> all = new ArrayList<>(List.of(Grant.of(allowed)));
         if (forward.consumerField().isPresent()) {
             all.add(Grant.of(
-                    Condition.of(Kind.CREDENTIAL, "a name from " + server, Login.of(Type.NAME, server)), allowed));
+                    Condition.of(Kind.CREDENTIAL, "a name from " + server, Login.of(CredentialType.NAME, server)),
+                    allowed));
         }
         if (forward.admitsWhenDown()) {
             all.add(Grant.of(Condition.of(Kind.PROVISO, server + " is down", "")));
@@ -119,7 +122,7 @@ final class LoginGrants {
         return url.getScheme() + "://" + url.getRawAuthority().replaceFirst(".*@", "");
     }
 
-    private static Grant own(String text, Type type) {
+    private static Grant own(String text, CredentialType type) {
         return Grant.of(Condition.of(Kind.CREDENTIAL, text, Login.of(type, "")));
     }
 
@@ -132,7 +135,7 @@ final class LoginGrants {
         Credential.ClaimMapping open = new Credential.ClaimMapping(
                 mapping.consumer(), false, mapping.byName(), mapping.scopes(), mapping.groups());
         List<Condition> all = new ArrayList<>(
-                List.of(Condition.of(Kind.CREDENTIAL, text + issuer, new Login(Type.TOKEN, issuer, open))));
+                List.of(Condition.of(Kind.CREDENTIAL, text + issuer, new Login(CredentialType.TOKEN, issuer, open))));
         if (mapping.declaredOnly()) {
             all.add(Condition.DECLARED);
         }

@@ -38,7 +38,7 @@ public final class Conflicts {
     private final Map<String, Upstream> upstreams = new HashMap<>();
 
     /** By the lists of a {@link RouteDescription.Describer}, which most routes share. */
-    private final Map<List<Policy>, List<Use>> declared = new IdentityHashMap<>();
+    private final IdentityHashMap<List<Policy>, List<Use>> declared = new IdentityHashMap<>();
 
     /** @param rejects false if it only gets a warning */
     public record Conflict(String message, String expected, boolean rejects) {}

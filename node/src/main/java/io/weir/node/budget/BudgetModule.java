@@ -70,7 +70,7 @@ public final class BudgetModule implements NodeModule {
                         "a price for each model of a provider"));
     }
 
-    /** A budget with the key {@code route} alone is usually meant as one ceiling. */
+    /** A budget with the key {@code key: route} alone is usually meant as one ceiling. */
     @Override
     public List<String> warnings(List<RouteDescription> routes) {
         Map<String, List<String>> users = new TreeMap<>();

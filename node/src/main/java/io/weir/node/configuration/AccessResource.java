@@ -81,7 +81,7 @@ public final class AccessResource implements AdminExtension {
                 call.query("route").map(name -> find(access, name)).orElse(access.routes());
         Optional<Candidates> candidates =
                 call.query("route").filter(any -> caller.isEmpty()).map(any -> candidates(live.document()));
-        Map<List<Grant>, List<Grant>> left = new IdentityHashMap<>();
+        IdentityHashMap<List<Grant>, List<Grant>> left = new IdentityHashMap<>();
         List<AccessReport.Entry> entries = new ArrayList<>();
         List<String> closed = new ArrayList<>();
         for (RouteDescription route : routes) {

@@ -1,6 +1,5 @@
 package io.weir.node.admin;
 
-import org.yaml.snakeyaml.nodes.Node;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
