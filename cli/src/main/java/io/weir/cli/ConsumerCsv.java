@@ -11,6 +11,7 @@ import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Consumers as rows of a spreadsheet. A column is a field, and a cell that is a list or an object has it as JSON. A row becomes a merge patch. */
@@ -54,21 +56,54 @@ final class ConsumerCsv {
     private static final Pattern FORMULA = Pattern.compile("'*[-=+@\t\r].*", Pattern.DOTALL);
     private static final Pattern ROUNDED = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
 
+    private static final int MIN_KEY_LENGTH = 16;
+    private static final Pattern SEVERAL_KEYS =
+            Pattern.compile(".{" + MIN_KEY_LENGTH + ",}[,;](.{" + MIN_KEY_LENGTH + ",})?");
+    private static final Pattern HASH = Pattern.compile("\\p{XDigit}{64}");
+    private static final List<String> UNIQUE =
+            List.of("name", "external-id", "basic", "jwt", "certificates", "signature-keys");
+
+    /** Ends a table that was copied from Markdown. */
+    private static final Pattern FENCE = Pattern.compile("`{3,}|~{3,}");
+
+    private static final Pattern TOTAL = Pattern.compile(
+            "(?iu)((grand |sub-?)?totals?|sum|count|summe|gesamt(summe|ergebnis)?|ergebnis|somme|total (général|general)|suma|soma|totale|totaal)([ :(][ :(\\d]*(rows?|consumers|customers)?\\)?)?");
+    private static final Pattern SUM = Pattern.compile("[-\\d\\s.,'%\\p{Sc}]*");
+
+    /** In place of the name of a column that is not imported. */
+    private static final String SKIPPED = "(skipped)";
+
+    private final Options options;
+    private final Sink sink;
+    private final List<String> headings;
     private final List<String> columns;
+    private final Set<String> warned = new HashSet<>();
     private final Set<String> names = new HashSet<>();
 
-    /** Gets a consumer as JSON, or the cause why its row has none. */
+    record Options(boolean allowsShortKeys, List<String> skippedColumns) {}
+
     interface Sink {
+        /** Gets a consumer as JSON. With a cause, the row is rejected, and the JSON has only the unique values that it may mean. */
         void accept(long line, String json, String cause);
+
+        default void warn(String warning) {}
     }
 
-    private ConsumerCsv(List<String> header) {
-        columns = header.stream().map(ConsumerCsv::column).toList();
+    private ConsumerCsv(List<String> header, Options options, Sink sink) {
+        this.options = options;
+        this.sink = sink;
+        headings = header.stream().map(ConsumerCsv::column).toList();
+        List<String> skipped =
+                options.skippedColumns.stream().map(ConsumerCsv::column).toList();
+        columns = headings.stream()
+                .map(column -> skipped.contains(column) && !column.equals("name") ? SKIPPED : column)
+                .toList();
         for (String column : columns) {
             boolean known = FIELDS.contains(column) || SHORTCUTS.contains(column) || column.startsWith(METADATA);
-            if (!column.isEmpty() && (!known || columns.indexOf(column) != columns.lastIndexOf(column))) {
+            if (isImported(column) && (!known || columns.indexOf(column) != columns.lastIndexOf(column))) {
                 throw new CliException("the column '" + column + "' is " + (known ? "there twice" : "unknown")
-                        + "; expected " + String.join(", ", FIELDS) + ", api-key, sha256 or metadata.NAME");
+                        + "; expected " + String.join(", ", FIELDS)
+                        + ", api-key, sha256 or metadata.NAME. --skip-column leaves it out");
             }
         }
     }
@@ -85,7 +120,7 @@ final class ConsumerCsv {
         return cell.replace('\u00a0', ' ').strip();
     }
 
-    static void read(BufferedReader text, Sink sink) throws IOException {
+    static void read(BufferedReader text, Options options, Sink sink) throws IOException {
         for (int line = 1; line <= MAX_TITLE_LINES; line++) {
             String header = Objects.requireNonNullElse(text.readLine(), "");
             for (char separator : ",;\t|".toCharArray()) {
@@ -93,7 +128,7 @@ final class ConsumerCsv {
                         .map(cell -> cell.replace("\"", ""))
                         .toList();
                 if (cells.stream().map(ConsumerCsv::column).anyMatch("name"::equals)) {
-                    new ConsumerCsv(cells).readRows(text, separator, line, sink);
+                    new ConsumerCsv(cells, options, sink).readRows(text, separator, line);
                     return;
                 }
             }
@@ -101,7 +136,7 @@ final class ConsumerCsv {
         throw new CliException("expected one JSON object on each line, or CSV whose header has the column 'name'");
     }
 
-    private void readRows(Reader text, char separator, long linesBefore, Sink sink) throws IOException {
+    private void readRows(Reader text, char separator, long linesBefore) throws IOException {
         long line = linesBefore + 1;
         try (CsvParser parser = new CsvFactory().createParser(text)) {
             parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
@@ -110,8 +145,15 @@ final class ConsumerCsv {
                 while (parser.nextToken() == JsonToken.VALUE_STRING) {
                     cells.add(parser.getText());
                 }
-                if (cells.stream().anyMatch(cell -> !trim(cell).isEmpty())) {
-                    convert(cells, line, sink);
+                List<String> trimmed = cells.stream().map(ConsumerCsv::trim).toList();
+                if (!trimmed.isEmpty() && FENCE.matcher(trimmed.get(0)).matches()) {
+                    if (hasMoreText(parser)) {
+                        sink.warn("the table ends in line " + line + ", and the text after it is not imported");
+                    }
+                    return;
+                }
+                if (trimmed.stream().anyMatch(cell -> !cell.isEmpty())) {
+                    convert(trimmed, line);
                 }
                 line += 1
                         + cells.stream()
@@ -123,27 +165,127 @@ final class ConsumerCsv {
         }
     }
 
-    private void convert(List<String> cells, long line, Sink sink) {
-        ObjectNode consumer = Json.object();
+    private static boolean hasMoreText(CsvParser parser) throws IOException {
         try {
-            for (int i = 0; i < cells.size(); i++) {
-                String cell = trim(cells.get(i));
-                if (cell.indexOf(UNDECODABLE) >= 0) {
-                    throw new CliException(NOT_TEXT);
-                } else if (!cell.isEmpty()) {
-                    set(consumer, i < columns.size() ? columns.get(i) : "", unescaped(cell));
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token == JsonToken.VALUE_STRING && !parser.getText().isBlank()) {
+                    return true;
                 }
             }
-            // The later row would replace the earlier one, with its key.
-            if (consumer.has("name") && !names.add(consumer.path("name").asText())) {
-                throw new CliException("An earlier row has the same name. Put several keys into one cell.");
+            return false;
+        } catch (JsonProcessingException noCsv) {
+            return true;
+        }
+    }
+
+    private void convert(List<String> cells, long line) {
+        if (cells.stream().map(ConsumerCsv::column).toList().equals(headings)) {
+            return; // the header of another page or file
+        }
+        ObjectNode consumer = Json.object();
+        String cause = whyNoConsumer(cells);
+        for (int i = 0; i < cells.size(); i++) {
+            try {
+                read(consumer, i < columns.size() ? columns.get(i) : "", cells.get(i), line);
+            } catch (CliException e) {
+                cause = cause.isEmpty() ? String.valueOf(e.getMessage()) : cause;
             }
-        } catch (CliException e) {
-            sink.accept(line, "", String.valueOf(e.getMessage()));
+        }
+        // The later row would replace the earlier one, with its key.
+        if (cause.isEmpty()
+                && consumer.has("name")
+                && !names.add(Normalizer.normalize(consumer.path("name").asText(), Normalizer.Form.NFC))) {
+            cause = "An earlier row has the same name. Put several keys into one cell.";
+        }
+        if (!cause.isEmpty()) {
+            sink.accept(line, uniqueValues(consumer, cells), cause);
             return;
         }
-        columns.forEach(column -> removeIfEmpty(consumer, column));
+        List<String> stated = columns.subList(0, Math.min(columns.size(), cells.size()));
+        stated.forEach(column -> removeIfEmpty(consumer, column));
+        if (columns.stream().skip(stated.size()).anyMatch(ConsumerCsv::isImported)) {
+            warnOnce(
+                    "short",
+                    line,
+                    "has fewer cells than the header, so its other fields stay. An empty cell removes a field");
+        }
         sink.accept(line, Json.line(consumer), "");
+    }
+
+    private static boolean isImported(String column) {
+        return !column.isEmpty() && !column.equals(SKIPPED);
+    }
+
+    private void warnOnce(String kind, long line, String text) {
+        if (warned.add(kind)) {
+            sink.warn("line " + line + " " + text + ". Later lines of this kind are not named");
+        }
+    }
+
+    /** Empty for an ordinary row. People put sums and notes below a table. */
+    private String whyNoConsumer(List<String> cells) {
+        int at = columns.indexOf("name");
+        if (at < cells.size()
+                && TOTAL.matcher(cells.get(at)).matches()
+                && IntStream.range(0, cells.size())
+                        .allMatch(i -> i == at || SUM.matcher(cells.get(i)).matches())) {
+            return "The row looks like a total, and not like a consumer. Delete it, or import this consumer as JSON.";
+        }
+        return cells.size() == 1
+                        && columns.stream().filter(ConsumerCsv::isImported).count() > 1
+                ? "The row has only one cell, like a note. Delete it, or add the separators of its empty cells."
+                : "";
+    }
+
+    /** What another row must not remove while this one is rejected. The cells may be in the wrong columns, so each word can be a key. */
+    private static String uniqueValues(ObjectNode consumer, List<String> cells) {
+        ArrayNode hashes = consumer.retain(UNIQUE).putArray("api-keys");
+        for (String cell : cells) {
+            Stream.concat(words(unescaped(cell), "\\s+"), words(cell, "[\\s,;|\"]+"))
+                    .distinct()
+                    .flatMap(word -> Stream.concat(
+                            Stream.of(CredentialCommands.sha256(word)),
+                            Stream.of(word).filter(HASH.asMatchPredicate())))
+                    .forEach(hashes::add);
+        }
+        return Json.line(consumer);
+    }
+
+    private void read(ObjectNode consumer, String column, String cell, long line) {
+        if (cell.isEmpty() || column.equals(SKIPPED)) {
+            return;
+        }
+        if (cell.indexOf(UNDECODABLE) >= 0) {
+            throw new CliException(NOT_TEXT);
+        }
+        String text = unescaped(cell);
+        set(consumer, column, text);
+        if (column.equals("api-key")) {
+            words(text, "\\s+").forEach(key -> checkKey(key, line));
+        } else if ((column.equals("external-id") || column.equals("certificates"))
+                && !text.equals("[]")
+                && Placeholders.meansNothing(text)) {
+            throw new CliException(
+                    "The " + column + " \"" + text + "\" is a placeholder. Leave the cell empty if there is none.");
+        }
+    }
+
+    /** The messages do not quote the key, which may be in use. */
+    private void checkKey(String key, long line) {
+        boolean placeholder = Placeholders.standsForKey(key);
+        if (SEVERAL_KEYS.matcher(key).matches()) {
+            throw new CliException("The api-key has a comma or a semicolon. Separate keys by spaces."
+                    + " For a key with such a character, put its hash into the column sha256.");
+        } else if (!options.allowsShortKeys && (placeholder || key.length() < MIN_KEY_LENGTH)) {
+            throw new CliException("The api-key "
+                    + (placeholder
+                            ? "looks like a placeholder"
+                            : "has a word of less than " + MIN_KEY_LENGTH + " characters")
+                    + ", which anyone could guess. Write the key, or leave the cell empty for no key."
+                    + " If it is a real key, add --allow-short-keys.");
+        } else if (placeholder) {
+            warnOnce("placeholder", line, "has an api-key that looks like a placeholder, and it is a valid key now");
+        }
     }
 
     private static void removeIfEmpty(ObjectNode consumer, String column) {
@@ -152,7 +294,7 @@ final class ConsumerCsv {
                 consumer.withObjectProperty("metadata")
                         .putIfAbsent(column.substring(METADATA.length()), consumer.nullNode());
             }
-        } else if (!column.isEmpty()) {
+        } else if (isImported(column)) {
             consumer.putIfAbsent(SHORTCUTS.contains(column) ? "api-keys" : column, consumer.nullNode());
         }
     }

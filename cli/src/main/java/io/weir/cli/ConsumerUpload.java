@@ -14,8 +14,11 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,10 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** {@code consumer import}: sends a file in batches, so that it can show progress and name every rejected line. */
+/**
+ * {@code consumer import}: sends a file in batches, so that it can show progress and name every rejected line. The node defers lines that
+ * depend on others. They are sent again with the last batch, together with the rejected lines, whose keys must not be removed.
+ */
 final class ConsumerUpload implements ConsumerCsv.Sink {
     private static final int BATCH_LINES = 10_000;
     private static final int BATCH_CHARACTERS = 4 << 20;
@@ -33,16 +39,34 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
     private static final long PROGRESS_NANOS = 2_000_000_000L;
     private static final List<String> COUNTS = List.of("created", "updated", "unchanged", "rejected");
 
+    private static final List<String> STORED = COUNTS.subList(0, 3);
+
+    /** With one more batch, what a node judges together. */
+    private static final int MAX_HELD_LINES = 130_000;
+
+    private static final long MAX_HELD_CHARACTERS = 40 << 20;
+
+    /** In place of the number of a line that has been counted as rejected. */
+    private static final long REPORTED = 0;
+
     private final Invocation call;
     private final String file;
-    private final StringBuilder batch = new StringBuilder();
-    private final List<Long> lines = new ArrayList<>();
+    private final List<Line> batch = new ArrayList<>();
+    private final List<Line> held = new ArrayList<>();
+
+    /** Later lines of these names must not overtake the held ones. CSV has each name once. */
+    private final Set<String> heldNames = new HashSet<>();
+
     private final Map<Long, String> causes = new TreeMap<>();
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final Set<String> missing = new TreeSet<>();
     private final Set<String> warnings = new TreeSet<>();
-    private boolean merges;
+    private boolean isCsv;
+    private long batchCharacters;
+    private long heldCharacters;
     private long shownNanos = System.nanoTime();
+
+    private record Line(long number, String json) {}
 
     private ConsumerUpload(Invocation call) {
         this.call = call;
@@ -60,7 +84,10 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
         } catch (IOException e) {
             throw new CliException("cannot read " + file, e);
         }
-        send();
+        send(true);
+        if (counts.values().stream().allMatch(count -> count == 0)) {
+            warn(file + " has no consumers");
+        }
         ObjectNode result = Json.object();
         counts.forEach(result::put);
         warnings.forEach(text -> result.withArrayProperty("warnings").add(text));
@@ -73,10 +100,10 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
         byte[] piped = Files.isRegularFile(path) && !file.equals("-") ? null : readAll(path);
         Opener opener = () -> piped == null ? Files.newInputStream(path) : new ByteArrayInputStream(piped);
         Charset charset = charset(opener);
+        ConsumerCsv.Options options = new ConsumerCsv.Options(call.has("allow-short-keys"), call.all("skip-column"));
         try (BufferedReader text = open(opener, charset)) {
-            boolean json = isJson(text);
-            merges = !json || call.has("merge");
-            if (json) {
+            isCsv = !isJson(text);
+            if (!isCsv) {
                 long number = 0;
                 for (String line = text.readLine(); line != null; line = text.readLine()) {
                     accept(++number, line, line.indexOf(ConsumerCsv.UNDECODABLE) < 0 ? "" : ConsumerCsv.NOT_TEXT);
@@ -84,10 +111,10 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
                 return;
             }
             // A stray quote spoils all rows after it, so it must be found before any is stored.
-            ConsumerCsv.read(text, (line, row, cause) -> {});
+            ConsumerCsv.read(text, options, (line, row, cause) -> {});
         }
         try (BufferedReader text = open(opener, charset)) {
-            ConsumerCsv.read(text, this);
+            ConsumerCsv.read(text, options, this);
         }
     }
 
@@ -166,50 +193,102 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
     @Override
     public void accept(long line, String json, String cause) {
         if (!cause.isEmpty()) {
-            counts.merge("rejected", 1L, Long::sum);
-            causes.put(line, cause);
+            reject(new Line(line, json), cause);
+        } else if (!heldNames.isEmpty() && heldNames.contains(name(json))) {
+            hold(new Line(line, json));
         } else if (!json.isBlank()) {
-            batch.append(json).append('\n');
-            lines.add(line);
+            batch.add(new Line(line, json));
+            batchCharacters += json.length();
         }
-        if (lines.size() + causes.size() >= BATCH_LINES || batch.length() >= BATCH_CHARACTERS) {
-            send();
+        if (held.size() >= MAX_HELD_LINES || heldCharacters >= MAX_HELD_CHARACTERS) {
+            warn("so many lines are rejected, or move or remove unique values, that the file was judged in parts."
+                    + " A line that needs a value from a later part is rejected: repeat the import then");
+            send(true);
+        } else if (batch.size() + causes.size() >= BATCH_LINES || batchCharacters >= BATCH_CHARACTERS) {
+            send(false);
         }
     }
 
-    private void send() {
-        JsonNode result = lines.isEmpty() ? Json.object() : post();
-        COUNTS.forEach(count -> counts.merge(count, result.path(count).asLong(), Long::sum));
-        result.path("missing").forEach(node -> missing.add(node.asText()));
-        result.path("warnings").forEach(text -> warnings.add(text.asText()));
-        result.path("errors")
-                .forEach(error -> causes.put(lines.get(error.path("line").asInt() - 1), Json.text(error, "cause")));
-        causes.forEach((line, cause) -> call.terminal().note(file + ":" + line + ": " + cause));
-        if (System.nanoTime() - shownNanos >= PROGRESS_NANOS && !lines.isEmpty()) {
-            shownNanos = System.nanoTime();
-            call.terminal().note("line " + lines.get(lines.size() - 1) + ": " + summary());
+    @Override
+    public void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    private void reject(Line line, String cause) {
+        counts.merge("rejected", 1L, Long::sum);
+        causes.put(line.number, cause);
+        hold(new Line(REPORTED, "{\"rejected\":" + line.json + "}"));
+    }
+
+    private void hold(Line line) {
+        held.add(line);
+        heldCharacters += line.json.length();
+    }
+
+    /** Empty if it has none. */
+    private static String name(String json) {
+        try {
+            return Normalizer.normalize(Json.text(Json.parse(json), "name"), Normalizer.Form.NFC);
+        } catch (CliException e) {
+            return "";
         }
-        batch.setLength(0);
-        lines.clear();
+    }
+
+    /** @param last whether the lines that were held back go with it */
+    private void send(boolean last) {
+        List<Line> lines = new ArrayList<>(batch);
+        if (last) {
+            lines.addAll(held);
+            lines.sort(Comparator.comparingLong(Line::number));
+            held.clear();
+            heldNames.clear();
+            heldCharacters = 0;
+        }
+        JsonNode result = lines.stream().allMatch(line -> line.number == REPORTED) ? Json.object() : post(lines, last);
+        STORED.forEach(count -> counts.merge(count, result.path(count).asLong(), Long::sum));
+        result.path("missing").forEach(node -> missing.add(node.asText()));
+        result.path("warnings").forEach(text -> warn(text.asText()));
+        for (JsonNode error : result.path("errors")) {
+            Line line = lines.get(error.path("line").asInt() - 1);
+            if (line.number != REPORTED) {
+                reject(line, Json.text(error, "cause"));
+            }
+        }
+        for (JsonNode number : result.path("deferred")) {
+            Line line = lines.get(number.asInt() - 1);
+            hold(line);
+            if (!isCsv) {
+                heldNames.add(name(line.json));
+            }
+        }
+        causes.forEach((line, cause) -> call.terminal().note(file + ":" + line + ": " + cause));
+        if (System.nanoTime() - shownNanos >= PROGRESS_NANOS && !batch.isEmpty() && !last) {
+            shownNanos = System.nanoTime();
+            call.terminal().note("line " + batch.get(batch.size() - 1).number + ": " + summary());
+        }
+        batch.clear();
+        batchCharacters = 0;
         causes.clear();
     }
 
     /** An import can be repeated, so a change of the leader need not end it. */
-    private JsonNode post() {
+    private JsonNode post(List<Line> lines, boolean last) {
+        Map<String, String> headers = Map.of(
+                "Content-Type",
+                "application/x-ndjson",
+                "Weir-Import",
+                (last ? "last" : "more") + (isCsv ? ", text" : ""));
+        String body = lines.stream().map(Line::json).collect(Collectors.joining("\n"));
         for (int attempt = 1; ; attempt++) {
             try {
                 return call.api()
-                        .send(
-                                "POST",
-                                "/v1/consumers?merge=" + merges,
-                                Map.of("Content-Type", "application/x-ndjson"),
-                                batch.toString())
+                        .send("POST", "/v1/consumers?merge=" + (isCsv || call.has("merge")), headers, body)
                         .json();
             } catch (CliException e) {
                 if (e.httpStatus() != 503 || attempt == MAX_ATTEMPTS) {
                     call.terminal()
-                            .note("Stopped at line " + lines.get(0) + " with " + summary()
-                                    + ". The import can be repeated.");
+                            .note("Stopped " + (batch.isEmpty() ? "at the end" : "at line " + batch.get(0).number)
+                                    + " with " + summary() + ". The import can be repeated.");
                     throw e;
                 }
                 call.terminal().note(e.getMessage() + " Trying again.");

@@ -11,30 +11,44 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsumerCsvTest {
-    private static final String HASH = CredentialCommands.sha256("key");
+    private static final String KEY = "k7Qw2mZp9xLc4vBn";
+    private static final String HASH = CredentialCommands.sha256(KEY);
 
-    /** Each row as its line, and its JSON or cause. */
     private static List<String> read(String text) throws IOException {
+        return read(text, new ConsumerCsv.Options(false, List.of()));
+    }
+
+    /** Each row as its line, and its JSON or cause; and the warnings. */
+    private static List<String> read(String text, ConsumerCsv.Options options) throws IOException {
         List<String> rows = new ArrayList<>();
-        ConsumerCsv.read(
-                new BufferedReader(new StringReader(text)),
-                (line, json, cause) -> rows.add(line + " " + json.replace('"', '\'') + cause));
+        ConsumerCsv.read(new BufferedReader(new StringReader(text)), options, new ConsumerCsv.Sink() {
+            @Override
+            public void accept(long line, String json, String cause) {
+                rows.add(line + " " + (cause.isEmpty() ? json.replace('"', '\'') : cause));
+            }
+
+            @Override
+            public void warn(String warning) {
+                rows.add(warning);
+            }
+        });
         return rows;
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "name,groups,api-key,disabled,metadata.Tier\nacme,\"a, b\",key,true,x\n",
-                "Name;Groups;API Key;Disabled;metadata.Tier\r\nacme;a,b;key;WAHR;x\r\n;;;;\r\n",
-                "name\tgroups\tapi_key\tdisabled\tmetadata.Tier\t\n acme\u00a0\ta b\tkey\t1\tx\t",
-                "\"name\",\"groups\",\"api-key\",\"disabled\",\"metadata.Tier\"\r\"acme\",\"[\"\"a\"\",\"\"b\"\"]\",\"key\",\"TRUE\",\"x\"\r"
+                "name,groups,api-key,disabled,metadata.Tier\nacme,\"a, b\",KEY,true,x\n",
+                "Name;Groups;API Key;Disabled;metadata.Tier\r\nacme;a,b;KEY;WAHR;x\r\n;;;;\r\n",
+                "name\tgroups\tapi_key\tdisabled\tmetadata.Tier\t\n acme\u00a0\ta b\tKEY\t1\tx\t",
+                "\"name\",\"groups\",\"api-key\",\"disabled\",\"metadata.Tier\"\r\"acme\",\"[\"\"a\"\",\"\"b\"\"]\",\"KEY\",\"TRUE\",\"x\"\r"
             })
     void readsWhatSpreadsheetsSave(String text) throws IOException {
-        assertThat(read(text))
+        assertThat(read(text.replace("KEY", KEY)))
                 .containsExactly("2 {'name':'acme','groups':['a','b'],'api-keys':[{'sha256':'" + HASH
                         + "'}],'disabled':true,'metadata':{'Tier':'x'}}");
     }
@@ -73,8 +87,94 @@ class ConsumerCsvTest {
 
     @Test
     void anEmptyCellRemovesItsField() throws IOException {
-        assertThat(read("name,plan,api-key,metadata.tier\na"))
+        assertThat(read("name,plan,api-key,metadata.tier\na,,,"))
                 .containsExactly("2 {'name':'a','plan':null,'api-keys':null,'metadata':{'tier':null}}");
+    }
+
+    @Test
+    void aMissingCellChangesNothing() throws IOException {
+        assertThat(read("name,plan,api-key\na,gold\nb,"))
+                .satisfiesExactly(
+                        warning -> assertThat(warning).startsWith("line 2 has fewer cells"),
+                        row -> assertThat(row).isEqualTo("2 {'name':'a','plan':'gold'}"),
+                        row -> assertThat(row).isEqualTo("3 {'name':'b','plan':null}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "n/a",
+                "-",
+                "see vault",
+                "TBD",
+                "none",
+                "#N/A",
+                "hunter2",
+                KEY + " (old)",
+                "xxxxxxxxxxxxxxxxxxxx",
+                "0000000000000000",
+                "sk_live_************1234",
+                "see-password-manager",
+                "<your-api-key-here>",
+                "https://vault.example.com/acme"
+            })
+    void makesNoKeyFromAShortTextOrAPlaceholder(String cell) throws IOException {
+        String text = "name,api-key\na," + cell;
+
+        assertThat(read(text))
+                .singleElement()
+                .asString()
+                .startsWith("2 The api-key ")
+                .endsWith("add --allow-short-keys.");
+        assertThat(read(text, new ConsumerCsv.Options(true, List.of())))
+                .last()
+                .asString()
+                .contains("'sha256'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "550e8400-e29b-41d4-a716-446655440000",
+                "q83vEjRWeJq83vEj+/9=",
+                "correct-horse-battery-staple",
+                "1234509876123450"
+            })
+    void acceptsKeysOfOtherProducts(String key) throws IOException {
+        assertThat(read("name,api-key\na," + key)).singleElement().asString().contains(CredentialCommands.sha256(key));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Total,,|looks like a total",
+                "Summe:,1234,|looks like a total",
+                "Exported on Monday|only one cell",
+                "a,n/a,|is a placeholder",
+                "a,," + KEY + ";" + KEY + "|Separate keys by spaces"
+            })
+    void rejectsARowThatMeansSomethingElse(String row, String cause) throws IOException {
+        assertThat(read("name,external-id,api-key\n" + row))
+                .singleElement()
+                .asString()
+                .contains(cause);
+    }
+
+    @Test
+    void aFenceOrARepeatedHeaderIsNoConsumer() throws IOException {
+        assertThat(read("```csv\nname,plan\nTotal,gold\nName,Plan\n```\n\n"))
+                .containsExactly("3 {'name':'Total','plan':'gold'}");
+        assertThat(read("name\n```\nAnything \"else?"))
+                .containsExactly("the table ends in line 2, and the text after it is not imported");
+    }
+
+    @Test
+    void leavesOutTheColumnsThatItIsToldTo() throws IOException {
+        assertThat(read(
+                        "name,E-Mail,plan\na,a@example.com,",
+                        new ConsumerCsv.Options(false, List.of("e-mail", "plan"))))
+                .containsExactly("2 {'name':'a'}");
     }
 
     @Test

@@ -146,6 +146,11 @@ public record Consumer(
                 id);
     }
 
+    public Consumer withSignatureKeys(List<SignatureKey> keys) {
+        return new Consumer(
+                name, groups, plan, apiKeys, basic, tokens, certificates, keys, externalId, disabled, metadata, id);
+    }
+
     public Consumer withId(String other) {
         return new Consumer(
                 name,

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Turns changes of consumers into one command, which holds only if the rows that it has read are unchanged. Not thread-safe. */
 public final class ConsumerEdits {
@@ -38,7 +40,12 @@ public final class ConsumerEdits {
     public enum Effect {
         CREATED,
         UPDATED,
-        UNCHANGED
+        UNCHANGED;
+
+        /** @param before empty if there was no such consumer */
+        static Effect of(byte[] before, byte[] after) {
+            return before.length == 0 ? CREATED : Arrays.equals(before, after) ? UNCHANGED : UPDATED;
+        }
     }
 
     /** The consumers of one revision. */
@@ -79,14 +86,32 @@ public final class ConsumerEdits {
      * @throws AdminException if it conflicts with another one; nothing is changed then
      */
     public Effect put(Consumer next, byte[] json, boolean takesOver) {
-        byte[] key = StoredConsumers.key(next.name());
-        byte[] before = row(key);
-        if (before.length == 0 && !takesOver && configured.names.contains(next.name())) {
-            throw conflict("\"" + next.name()
-                    + "\" is a consumer of the configuration. Change it there, or run weir consumer move.");
+        if (!takesOver) {
+            requireOwnName(next.name());
         }
         Set<UniqueValue> values = UniqueValue.of(next);
-        values.forEach(value -> requireFree(value, next.name(), key));
+        values.forEach(value -> otherOwner(value, next.name()).ifPresent(owner -> {
+            throw conflict(isTaken(value, owner));
+        }));
+        return write(next, json, values, takesOver);
+    }
+
+    /** @throws AdminException if only a consumer of the configuration has it */
+    void requireOwnName(String name) {
+        if (configured.names.contains(name) && row(StoredConsumers.key(name)).length == 0) {
+            throw conflict(
+                    "\"" + name + "\" is a consumer of the configuration. Change it there, or run weir consumer move.");
+        }
+    }
+
+    /** Checks nothing: it takes its values from any consumer that has them. The caller must store those without them. */
+    Effect write(Consumer next, byte[] json, Set<UniqueValue> values) {
+        return write(next, json, values, false);
+    }
+
+    private Effect write(Consumer next, byte[] json, Set<UniqueValue> values, boolean takesOver) {
+        byte[] key = StoredConsumers.key(next.name());
+        byte[] before = row(key);
         String id = before.length > 0 ? ConsumerJson.id(before) : takesOver ? "" : idOfNew(next);
         byte[] after = ConsumerJson.withId(json, id);
         if (!Arrays.equals(before, after)) {
@@ -98,7 +123,7 @@ public final class ConsumerEdits {
         // The consumer comes first, so that a request never finds a key without it.
         set(key, after);
         values.forEach(value -> set(value.key(), key));
-        return before.length == 0 ? Effect.CREATED : Arrays.equals(before, after) ? Effect.UNCHANGED : Effect.UPDATED;
+        return Effect.of(before, after);
     }
 
     /** A consumer that returns with its name and external id gets its identity back. The name of a portal's customer follows from the login. */
@@ -115,20 +140,57 @@ public final class ConsumerEdits {
         return assignsIds ? HexFormat.of().toHexDigits(RANDOM.nextLong(), Consumer.ID_LENGTH) : "";
     }
 
-    private void requireFree(UniqueValue value, String name, byte[] key) {
+    /** The name of the consumer that has the value, unless that is this name. */
+    Optional<String> otherOwner(UniqueValue value, String name) {
         byte[] holder = row(value.key());
-        Optional<String> other = holder.length == 0 || Arrays.equals(holder, key)
-                ? Optional.empty()
-                : StoredConsumers.read(row(holder))
-                        .filter(owner -> UniqueValue.of(owner).contains(value))
-                        .map(Consumer::name);
         if (holder.length == 0) {
-            other = Optional.ofNullable(configured.owners.get(value))
+            return Optional.ofNullable(configured.owners.get(value))
                     .filter(owner -> !owner.equals(name) && json(owner).length == 0);
         }
-        if (other.isPresent()) {
-            throw conflict("The consumer \"" + other.get() + "\" has " + value + " already.");
+        return Arrays.equals(holder, StoredConsumers.key(name))
+                ? Optional.empty()
+                : storedOwner(value).map(Consumer::name);
+    }
+
+    Optional<Consumer> storedOwner(UniqueValue value) {
+        byte[] holder = row(value.key());
+        return holder.length == 0
+                ? Optional.empty()
+                : StoredConsumers.read(row(holder))
+                        .filter(owner -> UniqueValue.of(owner).contains(value));
+    }
+
+    static String isTaken(UniqueValue value, String owner) {
+        return "The consumer \"" + owner + "\" has " + value + " already.";
+    }
+
+    /** Adds the API key or the signature keys with this value to a stored consumer, which owns them from now on. Ignores other values. */
+    void handOver(UniqueValue value, Consumer from, String to) {
+        byte[] key = StoredConsumers.key(to);
+        Consumer taker = StoredConsumers.read(row(key))
+                .filter(one -> !UniqueValue.of(one).contains(value))
+                .orElse(null);
+        if (taker == null) {
+            return;
         }
+        Consumer next =
+                switch (value.kind()) {
+                    case API_KEY ->
+                        taker.withApiKeys(plus(taker.apiKeys(), from.apiKeys(), one -> one.sha256()
+                                .equals(value.value())));
+                    case SIGNATURE_KEY ->
+                        taker.withSignatureKeys(plus(taker.signatureKeys(), from.signatureKeys(), one -> one.id()
+                                .equals(value.value())));
+                    case USER, SUBJECT, CERTIFICATE, EXTERNAL_ID -> taker;
+                };
+        if (!next.equals(taker)) {
+            set(key, ConsumerJson.withId(ConsumerJson.write(next), taker.id()));
+            set(value.key(), key);
+        }
+    }
+
+    private static <T> List<T> plus(List<T> own, List<T> others, Predicate<T> wanted) {
+        return Stream.concat(own.stream(), others.stream().filter(wanted)).toList();
     }
 
     private static AdminException conflict(String detail) {

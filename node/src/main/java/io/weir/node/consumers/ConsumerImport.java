@@ -4,7 +4,6 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.ConsumerJson;
 import io.weir.config.parse.ParseResult.InvalidTextException;
-import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.SyntaxNodes;
 import io.weir.config.parse.UnknownNames;
 import io.weir.node.admin.AdminException;
@@ -19,55 +18,88 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** One import: a consumer on each line, in batches. A line that is rejected has no effect on the others. */
+/**
+ * One import: a consumer on each line, in batches. Most lines are stored at once. Those that depend on others wait in {@link ImportMoves}.
+ */
 final class ConsumerImport {
     static final int BATCH_LINES = 2_000;
-    private static final int BATCH_BYTES = 512 * 1024;
+    static final int BATCH_BYTES = 512 * 1024;
     private static final int MAX_LINE_BYTES = 2 * ConsumerEdits.MAX_BYTES;
     private static final int MAX_ERRORS = 10_000;
     private static final int MAX_PLANS = 1_000;
+    private static final int MAX_NAME_LENGTH = 200;
     private static final ByteString LINE_END = ByteString.fromString("\n");
+    private static final byte[] REJECTED_BEFORE = "{\"rejected\":".getBytes(StandardCharsets.US_ASCII);
 
     private final ConsumerStore store;
     private final Executor blocking;
-    private final boolean merges;
+    private final ImportLine.Mode mode;
+    private final Scope scope;
+    private final ImportMoves moves;
     private final Set<String> plans = new TreeSet<>();
     private final ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
     private final Map<Effect, Long> counts = new EnumMap<>(Effect.class);
-    private final List<RejectedLine> errors = new ArrayList<>();
+    private final NavigableMap<Long, String> errors = new TreeMap<>();
     private final Set<String> missing = new TreeSet<>();
+    private boolean divided;
     private long lines;
     private long rejected;
 
+    /** How much of its file the request has. */
+    enum Scope {
+        WHOLE,
+        /** More requests follow. Lines that must wait are only reported, and the client sends them again with the last request. */
+        MORE,
+        /** It also has the lines that were rejected before, as <code>{"rejected": LINE}</code>, so that their values stay. */
+        LAST
+    }
+
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Line(long number, byte[] bytes) {}
+    record Line(long number, byte[] bytes) {}
 
-    /** @param fresh the consumer if none of its name is stored */
-    private record Parsed(SyntaxNode tree, Valid fresh) {}
+    sealed interface Result {
+        /** @param fresh the consumer if none of its name is stored; null if that is unlikely, or invalid */
+        record Parsed(Line line, ImportLine content, @Nullable Valid fresh) implements Result {}
 
-    /** Has a consumer or a cause, and after the write an effect or a cause. */
-    private record Result(long number, @Nullable Parsed parsed, @Nullable Effect effect, String cause) {}
+        record Stored(long number, Effect effect) implements Result {}
 
-    /** @param merges whether each line is a merge patch */
-    ConsumerImport(ConsumerStore store, boolean merges, Executor blocking) {
+        record Deferred(ImportMoves.Waiting waiting) implements Result {}
+
+        /**
+         * @param cause empty if the line is not counted
+         * @param values those in it that a stored consumer has
+         */
+        record Rejected(long number, String cause, String name, List<UniqueValue> values) implements Result {}
+    }
+
+    ConsumerImport(ConsumerStore store, ImportLine.Mode mode, Scope scope, Executor blocking) {
         this.store = store;
-        this.merges = merges;
+        this.mode = mode;
+        this.scope = scope;
         this.blocking = blocking;
+        moves = new ImportMoves(store, this::evaluate, this::count);
     }
 
     /** The next batch is parsed while one is written. */
@@ -82,20 +114,45 @@ final class ConsumerImport {
                         batch -> CompletableFuture.supplyAsync(
                                 () -> batch.stream().map(this::parse).toList(), blocking))
                 .buffer(1, OverflowStrategy.backpressure())
-                .mapAsync(
-                        1,
-                        batch -> store.change(batch.size(), edits -> batch.stream()
-                                .map(line -> put(edits, line))
-                                .toList()))
-                .runForeach(this::count, system)
-                .thenApply(done -> new ConsumerReports.Imported(
-                        counts.getOrDefault(Effect.CREATED, 0L),
-                        counts.getOrDefault(Effect.UPDATED, 0L),
-                        counts.getOrDefault(Effect.UNCHANGED, 0L),
-                        rejected,
-                        errors,
-                        UnknownNames.ofPlans(config, plans),
-                        List.copyOf(missing)));
+                .mapAsync(1, batch -> store(batch).thenApply(done -> batch.size()))
+                .run(system)
+                .thenComposeAsync(
+                        done -> scope == Scope.MORE ? CompletableFuture.completedFuture(null) : moves.settle(),
+                        blocking)
+                .thenApply(done -> report(config));
+    }
+
+    private CompletionStage<Void> store(List<Result> batch) {
+        return store.change(batch.size(), edits -> {
+                    Set<String> waiting = new HashSet<>();
+                    return batch.stream()
+                            .map(line -> line instanceof Result.Parsed parsed ? put(edits, parsed, waiting) : line)
+                            .toList();
+                })
+                .thenCompose(changed -> {
+                    count(changed);
+                    divided |= moves.isFull();
+                    return moves.isFull() ? moves.settle() : CompletableFuture.completedFuture(null);
+                });
+    }
+
+    private ConsumerReports.Imported report(GatewayConfig config) {
+        List<String> warnings = new ArrayList<>(UnknownNames.ofPlans(config, plans));
+        if (divided) {
+            warnings.add("so many lines move or remove unique values that the file was judged in parts."
+                    + " A line that needs a value from a later part is rejected: repeat the import then");
+        }
+        return new ConsumerReports.Imported(
+                counts.getOrDefault(Effect.CREATED, 0L),
+                counts.getOrDefault(Effect.UPDATED, 0L),
+                counts.getOrDefault(Effect.UNCHANGED, 0L),
+                rejected,
+                errors.entrySet().stream()
+                        .map(error -> new RejectedLine(error.getKey(), error.getValue()))
+                        .toList(),
+                warnings,
+                List.copyOf(missing),
+                moves.lineNumbers());
     }
 
     /** Keeps only the start of a line that is too long. */
@@ -117,30 +174,59 @@ final class ConsumerImport {
     }
 
     private Result parse(Line line) {
-        String cause;
+        if (scope == Scope.LAST && Arrays.mismatch(line.bytes, REJECTED_BEFORE) == REJECTED_BEFORE.length) {
+            return reject(line, "", whole -> new ImportLine(SyntaxNodes.field(whole.tree(), "rejected")));
+        }
+        if (line.bytes.length > MAX_LINE_BYTES) {
+            return reject(line, "The line has more than " + MAX_LINE_BYTES + " bytes.");
+        }
         try {
-            if (line.bytes.length > MAX_LINE_BYTES) {
-                return new Result(line.number, null, null, "The line has more than " + MAX_LINE_BYTES + " bytes.");
-            }
             String text = ConfigText.stripBom(StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(line.bytes))
                     .toString());
             if (text.isBlank()) {
-                return new Result(line.number, null, null, "");
+                return new Result.Rejected(line.number, "", "", List.of());
             }
-            SyntaxNode tree = ConsumerJson.syntax(text);
-            Valid fresh = valid(merges ? SyntaxNodes.merge(SyntaxNodes.mapping(Map.of()), tree) : tree);
-            fresh.consumer().plan().filter(plan -> plans.size() < MAX_PLANS).ifPresent(plans::add);
-            return new Result(line.number, new Parsed(tree, fresh), null, "");
+            ImportLine content = new ImportLine(ConsumerJson.syntax(text));
+            return new Result.Parsed(line, content, fresh(content));
         } catch (CharacterCodingException e) {
-            cause = "The line is not UTF-8 text.";
+            return reject(line, "The line is not UTF-8 text.");
         } catch (InvalidTextException e) {
-            cause = describe(e);
-        } catch (AdminException e) {
-            cause = e.report().detail();
+            return reject(line, describe(e));
         }
-        return new Result(line.number, null, null, cause);
+    }
+
+    /** Does most of the work before the batch has its turn. */
+    private @Nullable Valid fresh(ImportLine line) {
+        if (mode != ImportLine.Mode.REPLACE && store.consumers().has(line.name())) {
+            return null;
+        }
+        try {
+            return store.validate(ConsumerJson.check(line.applyTo(Row.NONE, mode, value -> Optional.empty())));
+        } catch (InvalidTextException | AdminException e) {
+            return null; // an earlier line may add what it lacks
+        }
+    }
+
+    private Result reject(Line line, String cause) {
+        return reject(line, cause, UnaryOperator.identity());
+    }
+
+    private Result reject(Line line, String cause, UnaryOperator<ImportLine> unwrap) {
+        ImportLine content;
+        try {
+            content = unwrap.apply(ImportLine.of(line.bytes));
+        } catch (InvalidTextException e) {
+            content = new ImportLine(SyntaxNodes.mapping(Map.of()));
+        }
+        return new Result.Rejected(
+                line.number,
+                cause,
+                content.name().length() <= MAX_NAME_LENGTH ? content.name() : "",
+                Stream.concat(ImportLine.hashes(line.bytes), content.otherValues())
+                        .filter(value -> store.consumers().find(value).isPresent())
+                        .toList());
     }
 
     static String describe(InvalidTextException invalid) {
@@ -151,36 +237,58 @@ final class ConsumerImport {
                 .collect(Collectors.joining("; "));
     }
 
-    private Valid valid(SyntaxNode tree) {
-        return store.validate(ConsumerJson.check(tree));
+    private Valid evaluate(ConsumerEdits edits, ImportLine line, byte[] before) {
+        return store.validate(ConsumerJson.check(line.applyTo(before, mode, edits::storedOwner)));
     }
 
-    private Result put(ConsumerEdits edits, Result line) {
-        Parsed parsed = line.parsed;
-        if (parsed == null) {
-            return line;
-        }
+    /** @param waiting the names whose lines wait since this batch */
+    private Result put(ConsumerEdits edits, Result.Parsed parsed, Set<String> waiting) {
+        String name = parsed.content.name();
         try {
-            byte[] before = merges ? edits.json(parsed.fresh.consumer().name()) : Row.NONE;
-            Valid next = before.length == 0
+            byte[] before = edits.json(name);
+            Valid next = parsed.fresh != null && (before.length == 0 || mode == ImportLine.Mode.REPLACE)
                     ? parsed.fresh
-                    : valid(SyntaxNodes.merge(
-                            ConsumerJson.syntax(new String(before, StandardCharsets.UTF_8)), parsed.tree));
-            return new Result(line.number, null, edits.put(next.consumer(), next.json(), false), "");
+                    : evaluate(edits, parsed.content, before);
+            ImportMoves.Change change = ImportMoves.Change.of(edits, before, next);
+            if (plans.size() < MAX_PLANS && !parsed.content.plan().isEmpty()) {
+                next.consumer().plan().ifPresent(plans::add);
+            }
+            // The lines of one name keep their order.
+            if (!change.mustWait() && !waiting.contains(name) && !moves.has(name)) {
+                return new Result.Stored(parsed.line.number, change.write(edits));
+            }
+            waiting.add(name);
+            long[] touched =
+                    change.touched().mapToLong(UniqueValue::fingerprint).toArray();
+            return new Result.Deferred(new ImportMoves.Waiting(name, parsed.line, before.length == 0, touched));
         } catch (InvalidTextException e) {
-            return new Result(line.number, null, null, describe(e));
+            return reject(parsed.line, describe(e));
         } catch (AdminException conflict) {
-            return new Result(line.number, null, null, conflict.report().detail());
+            return reject(parsed.line, conflict.report().detail());
         }
     }
 
     private void count(ConsumerStore.Changed<List<Result>> batch) {
         missing.addAll(batch.missing());
-        for (Result line : batch.result()) {
-            if (line.effect != null) {
-                counts.merge(line.effect, 1L, Long::sum);
-            } else if (!line.cause.isEmpty() && rejected++ < MAX_ERRORS) {
-                errors.add(new RejectedLine(line.number, line.cause));
+        for (Result result : batch.result()) {
+            if (result instanceof Result.Stored stored) {
+                counts.merge(stored.effect, 1L, Long::sum);
+            } else if (result instanceof Result.Deferred deferred) {
+                moves.add(deferred.waiting);
+            } else if (result instanceof Result.Rejected line) {
+                line.values.forEach(value -> moves.protect(value, line.name));
+                noteError(line);
+            }
+        }
+    }
+
+    private void noteError(Result.Rejected line) {
+        if (!line.cause.isEmpty()) {
+            rejected++;
+            errors.put(line.number, line.cause);
+            // The last request has the waiting lines of all others.
+            if (errors.size() > (scope == Scope.LAST ? ImportMoves.MAX_LINES : MAX_ERRORS)) {
+                errors.pollLastEntry();
             }
         }
     }

@@ -390,7 +390,13 @@ public final class ConsumerResource implements AdminExtension {
     private CompletionStage<HttpResponse> importAll(AdminRequest call) {
         call.allowQuery("merge");
         requireType(call, LINES);
-        return new ConsumerImport(store, call.flag("merge"), blocking)
+        // A header, because nodes of release 0.4.0 reject parameters that they do not know.
+        List<String> options = List.of(call.header("Weir-Import").orElse("").split("\\s*,\\s*", -1));
+        ImportLine.Mode merge = options.contains("text") ? ImportLine.Mode.MERGE_TEXT : ImportLine.Mode.MERGE;
+        ConsumerImport.Scope scope = options.contains("more")
+                ? ConsumerImport.Scope.MORE
+                : options.contains("last") ? ConsumerImport.Scope.LAST : ConsumerImport.Scope.WHOLE;
+        return new ConsumerImport(store, call.flag("merge") ? merge : ImportLine.Mode.REPLACE, scope, blocking)
                 .run(
                         call.request().entity().withoutSizeLimit().getDataBytes(),
                         config.live().document(),

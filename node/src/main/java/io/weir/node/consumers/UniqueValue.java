@@ -2,6 +2,7 @@ package io.weir.node.consumers;
 
 import io.weir.config.model.Consumer;
 import io.weir.protocol.hash.Sha256;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -69,6 +70,11 @@ public record UniqueValue(Kind kind, String value) {
         return kind == Kind.API_KEY
                 ? key(kind, HexFormat.of().parseHex(value))
                 : key(kind, Sha256.digest().digest(value.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Stands for the value where an import keeps many of them in memory. */
+    long fingerprint() {
+        return ByteBuffer.wrap(key()).getLong(1) + kind.prefix;
     }
 
     static byte[] key(Kind kind, byte[] sha256) {

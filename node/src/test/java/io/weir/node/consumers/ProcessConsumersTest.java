@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ class ProcessConsumersTest {
             limitTheRole();
             importWhileTheEdgeNodeIsAway();
             importDamagedAndPartialFiles();
+            moveKeysBetweenTheEndsOfAFile();
             countAndRestore();
         }
     }
@@ -151,7 +153,7 @@ class ProcessConsumersTest {
                 IntStream.range(0, 12_000)
                         .mapToObj(i -> "c-" + i + ";key-" + i + ";" + (i == 0 ? "trial" : "") + "\r\n")
                         .collect(Collectors.joining("", "Name;API key;Plan\r\n", "")));
-        assertThat(weir(0, "consumer import many.csv")).contains("12000 created");
+        assertThat(weir(0, "consumer import many.csv --allow-short-keys")).contains("12000 created");
         cluster.node(CORE).kill();
         cluster.startAgain(CORE);
         cluster.startAgain(EDGE);
@@ -174,6 +176,35 @@ class ProcessConsumersTest {
                 .contains("plans.csv:4: The line has bytes", "1 created, 1 updated", "did you mean trial?");
         assertThat(cluster.get(CORE, "/v1/consumers?prefix=Z")).contains("Zoë");
         assertThat(who(CORE, "X-Key: key-2")).as("it keeps its key").isEqualTo("c-2 Trial -");
+    }
+
+    /** The rows of each pair are in different requests. */
+    private void moveKeysBetweenTheEndsOfAFile() throws IOException {
+        change(
+                "PATCH",
+                "c-7",
+                "{\"api-keys\": [{\"sha256\": \"" + Sha256.hex("key-7")
+                        + "\", \"expires\": \"2020-01-01T00:00:00Z\"}]}");
+        Files.writeString(
+                folder.resolve("moves.csv"),
+                IntStream.range(100, 10_200)
+                        .mapToObj(i -> "c-" + i + ",key-" + i + ",\n")
+                        .collect(Collectors.joining(
+                                "",
+                                "name,api-key,disabled\nc-3,key-4,\nc-5,,\nc-6,key-8,maybe\nc-7,key-7,no\n",
+                                "c-4,key-3,\nc-9,a,b,key-5\nc-8,,\n")));
+        Files.writeString(folder.resolve("vague.csv"), "name,api-key\nc-3,n/a\nnew,see vault\n");
+
+        assertThat(weir(1, "consumer import moves.csv --allow-short-keys"))
+                .contains(
+                        "0 created, 2 updated, 10101 unchanged, 4 rejected",
+                        "moves.csv:3: It would remove the API key",
+                        "moves.csv:10108: It would remove");
+        assertThat(weir(1, "consumer import vague.csv"))
+                .contains("vague.csv:2: The api-key looks like a placeholder", "2 rejected");
+        assertThat(Stream.of("key-3", "key-4", "key-5", "key-7", "key-8", "n/a", "vault")
+                        .map(key -> who(CORE, "X-Key: " + key)))
+                .containsExactly("c-4 - -", "c-3 - -", "c-5 - -", "401", "c-8 - -", "401", "401");
     }
 
     private void countAndRestore() {

@@ -1,5 +1,6 @@
 package io.weir.protocol.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /** Responses about stored consumers. {@code missing} has the nodes that have not confirmed a change; they catch up later. */
@@ -10,6 +11,7 @@ public final class ConsumerReports {
      * {@code POST /v1/consumers}.
      *
      * @param errors for the first 10,000 of the rejected lines
+     * @param deferred with {@code Weir-Import: more}, the lines to send again in the last request
      */
     public record Imported(
             long created,
@@ -18,7 +20,8 @@ public final class ConsumerReports {
             long rejected,
             List<RejectedLine> errors,
             List<String> warnings,
-            List<String> missing) {}
+            List<String> missing,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> deferred) {}
 
     /** @param line from 1 */
     public record RejectedLine(long line, String cause) {}
