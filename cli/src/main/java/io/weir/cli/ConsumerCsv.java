@@ -56,6 +56,8 @@ final class ConsumerCsv {
     private static final Pattern FORMULA = Pattern.compile("'*[-=+@\t\r].*", Pattern.DOTALL);
     private static final Pattern ROUNDED = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
 
+    private static final Pattern DECIMAL = Pattern.compile("\\d+[.,]0{1,2}");
+
     private static final int MIN_KEY_LENGTH = 16;
     private static final Pattern SEVERAL_KEYS =
             Pattern.compile(".{" + MIN_KEY_LENGTH + ",}[,;](.{" + MIN_KEY_LENGTH + ",})?");
@@ -120,7 +122,16 @@ final class ConsumerCsv {
         return cell.replace('\u00a0', ' ').strip();
     }
 
+    /** Throws if the header or a quote is wrong. */
+    static void check(BufferedReader text, Options options) throws IOException {
+        read(text, options, (line, json, cause) -> {}, false);
+    }
+
     static void read(BufferedReader text, Options options, Sink sink) throws IOException {
+        read(text, options, sink, true);
+    }
+
+    private static void read(BufferedReader text, Options options, Sink sink, boolean converts) throws IOException {
         for (int line = 1; line <= MAX_TITLE_LINES; line++) {
             String header = Objects.requireNonNullElse(text.readLine(), "");
             for (char separator : ",;\t|".toCharArray()) {
@@ -128,7 +139,7 @@ final class ConsumerCsv {
                         .map(cell -> cell.replace("\"", ""))
                         .toList();
                 if (cells.stream().map(ConsumerCsv::column).anyMatch("name"::equals)) {
-                    new ConsumerCsv(cells, options, sink).readRows(text, separator, line);
+                    new ConsumerCsv(cells, options, sink).readRows(text, separator, line, converts);
                     return;
                 }
             }
@@ -136,7 +147,7 @@ final class ConsumerCsv {
         throw new CliException("expected one JSON object on each line, or CSV whose header has the column 'name'");
     }
 
-    private void readRows(Reader text, char separator, long linesBefore) throws IOException {
+    private void readRows(Reader text, char separator, long linesBefore, boolean converts) throws IOException {
         long line = linesBefore + 1;
         try (CsvParser parser = new CsvFactory().createParser(text)) {
             parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
@@ -152,7 +163,7 @@ final class ConsumerCsv {
                     }
                     return;
                 }
-                if (trimmed.stream().anyMatch(cell -> !cell.isEmpty())) {
+                if (converts && trimmed.stream().anyMatch(cell -> !cell.isEmpty())) {
                     convert(trimmed, line);
                 }
                 line += 1
@@ -179,7 +190,8 @@ final class ConsumerCsv {
     }
 
     private void convert(List<String> cells, long line) {
-        if (cells.stream().map(ConsumerCsv::column).toList().equals(headings)) {
+        if (cells.stream().anyMatch("name"::equalsIgnoreCase)
+                && cells.stream().map(ConsumerCsv::column).toList().equals(headings)) {
             return; // the header of another page or file
         }
         ObjectNode consumer = Json.object();
@@ -306,6 +318,10 @@ final class ConsumerCsv {
     private static void set(ObjectNode consumer, String column, String cell) {
         if (column.isEmpty()) {
             throw new CliException("The row has a value in a column without a heading.");
+        }
+        if (column.equals("external-id") && DECIMAL.matcher(cell).matches()) {
+            throw new CliException(
+                    "The external-id \"" + cell + "\" was saved as a decimal number. Format the column as text.");
         }
         if (ROUNDED.matcher(cell).matches()) {
             throw new CliException(

@@ -25,6 +25,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
@@ -60,13 +63,16 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
     private final Map<Long, String> causes = new TreeMap<>();
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final Set<String> missing = new TreeSet<>();
-    private final Set<String> warnings = new TreeSet<>();
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
+    /** The next batch is read while one is sent. The reader uses only {@link #batch} and {@link #warnings}. */
+    private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
+
     private boolean isCsv;
     private long batchCharacters;
     private long heldCharacters;
     private long shownNanos = System.nanoTime();
 
-    private record Line(long number, String json) {}
+    private record Line(long number, String json, String cause) {}
 
     private ConsumerUpload(Invocation call) {
         this.call = call;
@@ -84,7 +90,8 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
         } catch (IOException e) {
             throw new CliException("cannot read " + file, e);
         }
-        send(true);
+        awaitSent();
+        send(batch, true);
         if (counts.values().stream().allMatch(count -> count == 0)) {
             warn(file + " has no consumers");
         }
@@ -111,7 +118,7 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
                 return;
             }
             // A stray quote spoils all rows after it, so it must be found before any is stored.
-            ConsumerCsv.read(text, options, (line, row, cause) -> {});
+            ConsumerCsv.check(text, options);
         }
         try (BufferedReader text = open(opener, charset)) {
             ConsumerCsv.read(text, options, this);
@@ -192,21 +199,34 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
 
     @Override
     public void accept(long line, String json, String cause) {
-        if (!cause.isEmpty()) {
-            reject(new Line(line, json), cause);
-        } else if (!heldNames.isEmpty() && heldNames.contains(name(json))) {
-            hold(new Line(line, json));
-        } else if (!json.isBlank()) {
-            batch.add(new Line(line, json));
+        if (!cause.isEmpty() || !json.isBlank()) {
+            batch.add(new Line(line, json, cause));
             batchCharacters += json.length();
         }
-        if (held.size() >= MAX_HELD_LINES || heldCharacters >= MAX_HELD_CHARACTERS) {
+        if (batch.size() >= BATCH_LINES || batchCharacters >= BATCH_CHARACTERS) {
+            List<Line> full = List.copyOf(batch);
+            batch.clear();
+            batchCharacters = 0;
+            awaitSent();
+            sending = CompletableFuture.runAsync(() -> send(full, isTooMuchHeld()));
+        }
+    }
+
+    private void awaitSent() {
+        try {
+            sending.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private boolean isTooMuchHeld() {
+        boolean full = held.size() >= MAX_HELD_LINES || heldCharacters >= MAX_HELD_CHARACTERS;
+        if (full) {
             warn("so many lines are rejected, or move or remove unique values, that the file was judged in parts."
                     + " A line that needs a value from a later part is rejected: repeat the import then");
-            send(true);
-        } else if (batch.size() + causes.size() >= BATCH_LINES || batchCharacters >= BATCH_CHARACTERS) {
-            send(false);
         }
+        return full;
     }
 
     @Override
@@ -217,7 +237,7 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
     private void reject(Line line, String cause) {
         counts.merge("rejected", 1L, Long::sum);
         causes.put(line.number, cause);
-        hold(new Line(REPORTED, "{\"rejected\":" + line.json + "}"));
+        hold(new Line(REPORTED, "{\"rejected\":" + line.json + "}", ""));
     }
 
     private void hold(Line line) {
@@ -235,8 +255,17 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
     }
 
     /** @param last whether the lines that were held back go with it */
-    private void send(boolean last) {
-        List<Line> lines = new ArrayList<>(batch);
+    private void send(List<Line> next, boolean last) {
+        List<Line> lines = new ArrayList<>();
+        for (Line line : next) {
+            if (!line.cause.isEmpty()) {
+                reject(line, line.cause);
+            } else if (!heldNames.isEmpty() && heldNames.contains(name(line.json))) {
+                hold(line);
+            } else {
+                lines.add(line);
+            }
+        }
         if (last) {
             lines.addAll(held);
             lines.sort(Comparator.comparingLong(Line::number));
@@ -262,12 +291,10 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
             }
         }
         causes.forEach((line, cause) -> call.terminal().note(file + ":" + line + ": " + cause));
-        if (System.nanoTime() - shownNanos >= PROGRESS_NANOS && !batch.isEmpty() && !last) {
+        if (System.nanoTime() - shownNanos >= PROGRESS_NANOS && !last) {
             shownNanos = System.nanoTime();
-            call.terminal().note("line " + batch.get(batch.size() - 1).number + ": " + summary());
+            call.terminal().note("line " + next.get(next.size() - 1).number + ": " + summary());
         }
-        batch.clear();
-        batchCharacters = 0;
         causes.clear();
     }
 
@@ -287,8 +314,8 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
             } catch (CliException e) {
                 if (e.httpStatus() != 503 || attempt == MAX_ATTEMPTS) {
                     call.terminal()
-                            .note("Stopped " + (batch.isEmpty() ? "at the end" : "at line " + batch.get(0).number)
-                                    + " with " + summary() + ". The import can be repeated.");
+                            .note("Stopped " + (last ? "before the end" : "at line " + lines.get(0).number) + " with "
+                                    + summary() + ". The import can be repeated.");
                     throw e;
                 }
                 call.terminal().note(e.getMessage() + " Trying again.");

@@ -152,6 +152,7 @@ class ConsumerCsvTest {
                 "Summe:,1234,|looks like a total",
                 "Exported on Monday|only one cell",
                 "a,n/a,|is a placeholder",
+                "a,1001.0,|saved as a decimal number",
                 "a,," + KEY + ";" + KEY + "|Separate keys by spaces"
             })
     void rejectsARowThatMeansSomethingElse(String row, String cause) throws IOException {

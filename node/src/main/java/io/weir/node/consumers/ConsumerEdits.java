@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,11 +29,15 @@ public final class ConsumerEdits {
     /** Requests parse it. */
     static final int MAX_BYTES = 32 * 1024;
 
-    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final SecureRandom SEEDS = new SecureRandom();
 
     private final Table table;
     private final Configured configured;
     private final boolean assignsIds;
+
+    /** An id is no secret. */
+    private final SplittableRandom ids = new SplittableRandom(SEEDS.nextLong());
+
     private final Map<ByteBuffer, Row> expected = new LinkedHashMap<>();
     private final Map<ByteBuffer, Row> puts = new LinkedHashMap<>();
     private final Set<ByteBuffer> moved = new HashSet<>();
@@ -137,7 +142,7 @@ public final class ConsumerEdits {
             set(former.get(), Row.NONE);
             return id;
         }
-        return assignsIds ? HexFormat.of().toHexDigits(RANDOM.nextLong(), Consumer.ID_LENGTH) : "";
+        return assignsIds ? HexFormat.of().toHexDigits(ids.nextLong(), Consumer.ID_LENGTH) : "";
     }
 
     /** The name of the consumer that has the value, unless that is this name. */

@@ -1,5 +1,6 @@
 package io.weir.node.consumers;
 
+import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.ConsumerJson;
@@ -30,7 +31,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,7 +61,7 @@ final class ConsumerImport {
     private final ImportLine.Mode mode;
     private final Scope scope;
     private final ImportMoves moves;
-    private final Set<String> plans = new TreeSet<>();
+    private final Set<String> plans = ConcurrentHashMap.newKeySet();
     private final ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
     private final Map<Effect, Long> counts = new EnumMap<>(Effect.class);
     private final NavigableMap<Long, String> errors = new TreeMap<>();
@@ -123,21 +126,19 @@ final class ConsumerImport {
     }
 
     private CompletionStage<Void> store(List<Result> batch) {
-        return store.change(batch.size(), edits -> {
-                    Set<String> waiting = new HashSet<>();
-                    return batch.stream()
-                            .map(line -> line instanceof Result.Parsed parsed ? put(edits, parsed, waiting) : line)
-                            .toList();
-                })
-                .thenCompose(changed -> {
-                    count(changed);
-                    divided |= moves.isFull();
-                    return moves.isFull() ? moves.settle() : CompletableFuture.completedFuture(null);
-                });
+        CompletionStage<ConsumerStore.Changed<List<Result>>> stored =
+                batch.stream().anyMatch(Result.Parsed.class::isInstance)
+                        ? store.change(batch.size(), edits -> put(edits, batch))
+                        : CompletableFuture.supplyAsync(() -> new ConsumerStore.Changed<>(batch, List.of()), blocking);
+        return stored.thenCompose(changed -> {
+            count(changed);
+            divided |= moves.isFull();
+            return moves.isFull() ? moves.settle() : CompletableFuture.completedFuture(null);
+        });
     }
 
     private ConsumerReports.Imported report(GatewayConfig config) {
-        List<String> warnings = new ArrayList<>(UnknownNames.ofPlans(config, plans));
+        List<String> warnings = new ArrayList<>(UnknownNames.ofPlans(config, new TreeSet<>(plans)));
         if (divided) {
             warnings.add("so many lines move or remove unique values that the file was judged in parts."
                     + " A line that needs a value from a later part is rejected: repeat the import then");
@@ -189,7 +190,10 @@ final class ConsumerImport {
                 return new Result.Rejected(line.number, "", "", List.of());
             }
             ImportLine content = new ImportLine(ConsumerJson.syntax(text));
-            return new Result.Parsed(line, content, fresh(content));
+            Consumer stored = store.consumers().find(content.name()).orElse(null);
+            Result deferred = stored == null ? null : deferIfRemoving(line, content, stored);
+            boolean isWhole = stored == null || mode == ImportLine.Mode.REPLACE;
+            return deferred != null ? deferred : new Result.Parsed(line, content, isWhole ? fresh(content) : null);
         } catch (CharacterCodingException e) {
             return reject(line, "The line is not UTF-8 text.");
         } catch (InvalidTextException e) {
@@ -197,13 +201,31 @@ final class ConsumerImport {
         }
     }
 
-    /** Does most of the work before the batch has its turn. */
-    private @Nullable Valid fresh(ImportLine line) {
-        if (mode != ImportLine.Mode.REPLACE && store.consumers().has(line.name())) {
+    /** A line that waits is checked at the end, so this spares a file that replaces all keys most of a second check. */
+    private @Nullable Result deferIfRemoving(Line line, ImportLine content, Consumer stored) {
+        Set<UniqueValue> before = UniqueValue.of(stored);
+        Set<UniqueValue> stated = content.values();
+        List<UniqueValue> touched = new ArrayList<>(before);
+        touched.removeIf(value -> stated.contains(value) || !content.replaces(value.kind(), mode));
+        if (touched.isEmpty()) {
             return null;
         }
+        // If the line turns out to be invalid, it must hold back the lines that remove any key in it.
+        ImportLine.hashes(line.bytes).forEach(stated::add);
+        stated.removeAll(before);
+        touched.addAll(stated);
+        return defer(stored.name(), line, false, touched.stream());
+    }
+
+    private static Result defer(String name, Line line, boolean isNew, Stream<UniqueValue> touched) {
+        return new Result.Deferred(new ImportMoves.Waiting(
+                name, line, isNew, touched.mapToLong(UniqueValue::fingerprint).toArray()));
+    }
+
+    /** Does most of the work before the batch has its turn. */
+    private @Nullable Valid fresh(ImportLine line) {
         try {
-            return store.validate(ConsumerJson.check(line.applyTo(Row.NONE, mode, value -> Optional.empty())));
+            return valid(line, Row.NONE, value -> Optional.empty());
         } catch (InvalidTextException | AdminException e) {
             return null; // an earlier line may add what it lacks
         }
@@ -224,7 +246,7 @@ final class ConsumerImport {
                 line.number,
                 cause,
                 content.name().length() <= MAX_NAME_LENGTH ? content.name() : "",
-                Stream.concat(ImportLine.hashes(line.bytes), content.otherValues())
+                Stream.concat(ImportLine.hashes(line.bytes), content.values().stream())
                         .filter(value -> store.consumers().find(value).isPresent())
                         .toList());
     }
@@ -238,7 +260,28 @@ final class ConsumerImport {
     }
 
     private Valid evaluate(ConsumerEdits edits, ImportLine line, byte[] before) {
-        return store.validate(ConsumerJson.check(line.applyTo(before, mode, edits::storedOwner)));
+        return valid(line, before, edits::storedOwner);
+    }
+
+    private Valid valid(ImportLine line, byte[] before, Function<UniqueValue, Optional<Consumer>> owners) {
+        Valid valid = store.validate(ConsumerJson.check(line.applyTo(before, mode, owners)));
+        if (!line.plan().isEmpty() && plans.size() < MAX_PLANS) {
+            plans.add(line.plan());
+        }
+        return valid;
+    }
+
+    private List<Result> put(ConsumerEdits edits, List<Result> batch) {
+        Set<String> waiting = new HashSet<>();
+        List<Result> results = new ArrayList<>(batch.size());
+        for (Result line : batch) {
+            Result result = line instanceof Result.Parsed parsed ? put(edits, parsed, waiting) : line;
+            if (result instanceof Result.Deferred deferred) {
+                waiting.add(deferred.waiting.name());
+            }
+            results.add(result);
+        }
+        return results;
     }
 
     /** @param waiting the names whose lines wait since this batch */
@@ -250,17 +293,13 @@ final class ConsumerImport {
                     ? parsed.fresh
                     : evaluate(edits, parsed.content, before);
             ImportMoves.Change change = ImportMoves.Change.of(edits, before, next);
-            if (plans.size() < MAX_PLANS && !parsed.content.plan().isEmpty()) {
-                next.consumer().plan().ifPresent(plans::add);
-            }
+
             // The lines of one name keep their order.
             if (!change.mustWait() && !waiting.contains(name) && !moves.has(name)) {
                 return new Result.Stored(parsed.line.number, change.write(edits));
             }
-            waiting.add(name);
-            long[] touched =
-                    change.touched().mapToLong(UniqueValue::fingerprint).toArray();
-            return new Result.Deferred(new ImportMoves.Waiting(name, parsed.line, before.length == 0, touched));
+
+            return defer(name, parsed.line, before.length == 0, change.touched());
         } catch (InvalidTextException e) {
             return reject(parsed.line, describe(e));
         } catch (AdminException conflict) {

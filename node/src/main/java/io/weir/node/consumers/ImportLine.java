@@ -7,13 +7,17 @@ import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.SyntaxNode.Scalar;
 import io.weir.config.parse.SyntaxNodes;
 import io.weir.node.consumers.UniqueValue.Kind;
+import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.value.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -116,9 +120,8 @@ record ImportLine(SyntaxNode tree) {
         }
 
         private Optional<SyntaxNode> find(SyntaxNode key, SyntaxNode consumer) {
-            List<SyntaxNode> same = items(consumer, field).stream()
-                    .filter(stored -> isSame(key, stored))
-                    .toList();
+            List<SyntaxNode> same = new ArrayList<>(items(consumer, field));
+            same.removeIf(stored -> !isSame(key, stored));
             return same.size() == 1 ? Optional.of(same.get(0)) : Optional.empty();
         }
 
@@ -135,7 +138,8 @@ record ImportLine(SyntaxNode tree) {
         private Optional<UniqueValue> value(SyntaxNode key) {
             return this == API_KEYS
                     ? Optional.of(text(key, "sha256"))
-                            .filter(SHA256.asMatchPredicate())
+                            .filter(hash -> hash.length() == 2 * Sha256.LENGTH
+                                    && hash.chars().allMatch(HexFormat::isHexDigit))
                             .map(ImportLine::apiKey)
                     : Optional.of(new UniqueValue(Kind.SIGNATURE_KEY, text(key, "id")));
         }
@@ -152,9 +156,30 @@ record ImportLine(SyntaxNode tree) {
                 .map(found -> apiKey(found.group()));
     }
 
-    /** The unique values besides {@link #hashes} in a line that need not be valid. */
-    Stream<UniqueValue> otherValues() {
-        List<UniqueValue> all = new ArrayList<>();
+    /** Whether the consumer has no value of this kind afterwards, except those in {@link #values}. */
+    boolean replaces(Kind kind, Mode mode) {
+        if (mode == Mode.REPLACE) {
+            return true;
+        }
+        SyntaxNode basic = SyntaxNodes.field(tree, "basic");
+        return switch (kind) {
+            case API_KEY -> has(tree, "api-keys");
+            case USER -> has(tree, "basic") && (SyntaxNodes.isNull(basic) || has(basic, "username"));
+            case SUBJECT -> has(tree, "jwt");
+            case CERTIFICATE -> has(tree, "certificates");
+            case SIGNATURE_KEY -> has(tree, "signature-keys");
+            case EXTERNAL_ID -> has(tree, "external-id");
+        };
+    }
+
+    private static boolean has(SyntaxNode object, String field) {
+        return object instanceof SyntaxNode.Mapping mapping && mapping.entries().containsKey(field);
+    }
+
+    /** The unique values that it states. It need not be valid. */
+    Set<UniqueValue> values() {
+        Set<UniqueValue> all = new HashSet<>();
+        items(tree, "api-keys").forEach(key -> KeyList.API_KEYS.value(key).ifPresent(all::add));
         all.add(new UniqueValue(Kind.EXTERNAL_ID, Unicode.normalize(text(tree, "external-id"))));
         if (SyntaxNodes.field(tree, "basic") instanceof SyntaxNode.Mapping basic) {
             String user = Unicode.normalize(text(basic, "username"));
@@ -166,6 +191,7 @@ record ImportLine(SyntaxNode tree) {
         items(tree, "certificates")
                 .forEach(one -> all.add(UniqueValue.certificate(Unicode.normalize(SyntaxNodes.text(one)))));
         items(tree, "signature-keys").forEach(one -> all.add(new UniqueValue(Kind.SIGNATURE_KEY, text(one, "id"))));
-        return all.stream();
+        all.removeIf(value -> value.value().isEmpty());
+        return all;
     }
 }

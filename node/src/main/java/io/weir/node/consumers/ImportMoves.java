@@ -92,15 +92,11 @@ final class ImportMoves {
             Set<UniqueValue> former = before.map(UniqueValue::of).orElse(Set.of());
             Map<UniqueValue, String> taken = new LinkedHashMap<>();
             values.forEach(value -> edits.otherOwner(value, name).ifPresent(owner -> taken.put(value, owner)));
-            return new Change(
-                    before,
-                    next,
-                    values,
-                    values.stream()
-                            .filter(value -> !former.contains(value) || taken.containsKey(value))
-                            .toList(),
-                    former.stream().filter(value -> !values.contains(value)).toList(),
-                    taken);
+            List<UniqueValue> added = new ArrayList<>(values);
+            added.removeIf(value -> former.contains(value) && !taken.containsKey(value));
+            List<UniqueValue> removed = new ArrayList<>(former);
+            removed.removeAll(values);
+            return new Change(before, next, values, added, removed, taken);
         }
 
         String name() {

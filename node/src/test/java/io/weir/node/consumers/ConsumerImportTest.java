@@ -190,12 +190,14 @@ class ConsumerImportTest {
     @ValueSource(
             strings = {
                 "{'name':'acme','api-keys':[{'sha256':'#k'}]",
+                "{'name':'third','disabled':'maybe','api-keys':[{'sha256':'#k'}]}",
+                "{'name':'third','api-keys':[{'hash':'#k'}]}",
                 "{'name':'acme','api_keys':[{'sha256':'#k'}]}",
                 "{'name':'acme','api-keys':[{'sha256':'#k'},{'sha256':'#kept'}]}",
                 "{'name':'acme','api-keys':[{'sha256':'#k'}]}\n{'name':'beta','api-keys':[{'sha256':'#k'}]}"
             })
     void aKeyStaysIfItCannotReachItsNewConsumer(String taker) {
-        given(withKey("zeta", "k"), withKey("keeper", "kept"), withKey("other", "o"));
+        given(withKey("zeta", "k"), withKey("keeper", "kept"), withKey("other", "o"), withKey("third", "t"));
 
         Imported report = merge(withKey("zeta", "z"), taker, withKey("other", "p"));
 
