@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessIdentityTest {
     private static final String JSON = "application/json";
     private static final String FORMER = "acme \\(former [0-9a-f]{12}\\)";
-    private static final String SINCE = "from=" + LocalDate.now(ZoneOffset.UTC).minusDays(1);
     private static final String DOCUMENT =
             """
             weir: 1
@@ -62,6 +61,7 @@ class ProcessIdentityTest {
     @SuppressWarnings("NullAway.Init")
     private ProcessCluster cluster;
 
+    private final String since = "from=" + LocalDate.now(ZoneOffset.UTC).minusDays(1);
     private String document = "";
 
     @Test
@@ -102,13 +102,15 @@ class ProcessIdentityTest {
 
         assertThat(status("/ping", "Authorization: Bearer " + token)).isEqualTo(200);
         assertThat(used()).isEqualTo(2);
+        // This report also brings the usage up to date from which the next one selects its consumers.
+        assertThat(requests("acme")).isEqualTo(6);
         assertThat(get("/v1/limits/consumers").at("/limits/0/limit/quota/used").asInt())
                 .isEqualTo(2);
         assertThat(get("/v1/consumers").toString() + get("/v1/consumers/acme")).doesNotContain("\"id\"");
         awaitExhausted(1);
 
         send("DELETE", "/v1/consumers/acme", "");
-        assertThat(consumers("/v1/usage/consumers?" + SINCE)).containsExactly("acme");
+        assertThat(consumers("/v1/usage/consumers?" + since)).containsExactly("acme");
         assertThat(requests("acme")).isEqualTo(6);
         return token;
     }
@@ -122,7 +124,7 @@ class ProcessIdentityTest {
         assertThat(requests("acme")).isZero();
         assertThat(get("/v1/consumers/acme/keys").at("/keys/0/lastUsed").asText())
                 .isEmpty();
-        assertThat(get("/v1/spend?consumer=acme&" + SINCE).path("rows")).isEmpty();
+        assertThat(get("/v1/spend?consumer=acme&" + since).path("rows")).isEmpty();
         assertThat(get("/v1/limits/consumers").path("limits")).isEmpty();
         assertThat(status("/ping", "Authorization: Bearer " + token)).isEqualTo(401);
 
@@ -134,7 +136,7 @@ class ProcessIdentityTest {
     }
 
     private void reportBothApart() {
-        JsonNode bill = get("/v1/usage/consumers?limit=1&" + SINCE);
+        JsonNode bill = get("/v1/usage/consumers?limit=1&" + since);
         String former = bill.findValuesAsText("consumer").stream()
                 .filter(name -> name.matches(FORMER))
                 .findFirst()
@@ -144,11 +146,11 @@ class ProcessIdentityTest {
         assertThat(bill.path("next").asText()).isEmpty();
         assertThat(List.of(requests(former), requests("acme"))).containsExactly(6, 4);
         assertThat(consumers("/v1/usage?by=consumer&outcome=forwarded")).containsExactlyInAnyOrder("acme", former);
-        Await.until(() -> "all spending", () -> get("/v1/spend?by=consumer&" + SINCE)
+        Await.until(() -> "all spending", () -> get("/v1/spend?by=consumer&" + since)
                 .path("rows")
                 .findValuesAsText("cost")
                 .equals(List.of("3.00", "2.00")));
-        assertThat(consumers("/v1/spend?by=consumer&" + SINCE)).containsExactly("", "acme", former);
+        assertThat(consumers("/v1/spend?by=consumer&" + since)).containsExactly("", "acme", former);
         assertThat(get("/v1/apis/shop/versions").at("/versions/0/callers").findValuesAsText("name"))
                 .containsExactly(former);
         assertThat(get("/v1/sessions?upstream=backend").findValuesAsText("key"))
@@ -171,7 +173,7 @@ class ProcessIdentityTest {
         send("DELETE", "/v1/consumers/acme", "");
         put("cus_1");
         awaitBudget("acme", "amount 15.00, added 5.00, spent 2.00");
-        assertThat(get("/v1/usage/consumers?after=acme&" + SINCE).path("rows")).isEmpty();
+        assertThat(get("/v1/usage/consumers?after=acme&" + since).path("rows")).isEmpty();
     }
 
     private void warnOfWhatAConfiguredConsumerInherits() throws IOException {
@@ -180,7 +182,7 @@ class ProcessIdentityTest {
         topUp("old", "1", "pay-2");
         assertThat(chat("old")).isEqualTo(200);
         awaitBudget("old", "amount 11.00, added 1.00, spent 1.00");
-        assertThat(get("/v1/usage/consumers?limit=1&" + SINCE).path("next").asText())
+        assertThat(get("/v1/usage/consumers?limit=1&" + since).path("next").asText())
                 .isEqualTo("acme");
 
         assertThat(weir(1, "diff " + file(configured("cus_7") + "  - { name: fresh }\n")))
