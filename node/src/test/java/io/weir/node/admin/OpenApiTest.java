@@ -3,6 +3,7 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.AuditReport;
 import io.weir.protocol.admin.CachesReport;
@@ -165,6 +166,9 @@ class OpenApiTest {
             Map.entry("Tokens", TokensReport.class),
             Map.entry("Token", TokensReport.Token.class),
             Map.entry("IssuedToken", TokensReport.Issued.class),
+            Map.entry("Access", AccessReport.class),
+            Map.entry("AccessEntry", AccessReport.Entry.class),
+            Map.entry("AccessGain", AccessReport.Gain.class),
             Map.entry("Restore", RestoreReport.class),
             Map.entry("RestoredUsage", RestoreReport.Usage.class),
             Map.entry("RestoredRows", RestoreReport.Rows.class),
