@@ -108,7 +108,7 @@ final class BatchReader {
                 pongSent,
                 list(() -> new LeaseMessage.Held(key(), number(), number(), number()))));
         var spent = new MemberMessage.Spent(number(), list(this::key), flag());
-        // Release 0.3.0 lists the core nodes that it gets no pings from, each with a duration.
+        // A list of names and durations that is part of the wire format. Releases since 0.4.0 leave it empty.
         for (int left = count(); left > 0; left--) {
             text();
             number();

@@ -57,7 +57,6 @@ final class LimitEntity {
 
     private List<Integer> opening = List.of();
     private boolean started;
-    private boolean mustSplit;
     private boolean isSplit;
 
     private LimitEntity(
@@ -93,10 +92,6 @@ final class LimitEntity {
             return;
         }
 
-        if (mustSplit) {
-            then(records.read(range), this::splitAfter);
-            return;
-        }
         List<String> entries = new ArrayList<>(GroupLog.used(first, id));
         entries.add(GroupLog.placed(id));
         // The read need not wait for the write: it finds all that earlier owners have acted on.
@@ -124,11 +119,7 @@ final class LimitEntity {
         incarnation = last.number() + 1;
         owned.addAll(last.partitions());
         agent.tell(new LimitAgentCommand.Succeed(last, begunNanos));
-        if (mustSplit) {
-            split(release());
-        } else {
-            deliverWaiting();
-        }
+        deliverWaiting();
     }
 
     /** Starts the first owners of partitions. */
@@ -157,12 +148,8 @@ final class LimitEntity {
         if (log.isSplit()) {
             relay();
         } else {
-            split(last(log));
+            then(last(log).thenCompose(stopped -> records.split(range, stopped)), done -> relay());
         }
-    }
-
-    private void split(CompletionStage<Incarnation> last) {
-        then(last.thenCompose(stopped -> records.split(range, stopped)), done -> relay());
     }
 
     private void relay() {
@@ -186,12 +173,7 @@ final class LimitEntity {
     }
 
     private void deliver(Routed routed) {
-        if (routed.message() instanceof LimitMessage.Split) {
-            mustSplit = true;
-            if (incarnation > 0) {
-                split(release());
-            }
-        } else if (isSplit) {
+        if (isSplit) {
             shards.tellSingle(routed.partition(), routed.message());
         } else if (incarnation > 0 && owned.contains(routed.partition())) {
             if (!(routed.message() instanceof LimitMessage.Rouse)) { // which only starts the owner

@@ -29,7 +29,7 @@ final class BatchTest {
         var bucket = new HandoverState.Carried(KEY, -1.5, List.of(new HandoverState.CarriedLease(1, "c", 2, 3)));
         var state = new HandoverState(9, 4, List.of(), List.of(silent), List.of(bucket), 0);
         var claim = new MemberMessage.Claim(
-                List.of("a", "b"), List.of(new MemberMessage.Claimed(1023, 2, true, MemberMessage.Mode.EXCEEDED)));
+                List.of("a", "b"), List.of(new MemberMessage.Claimed(1023, 2, true, MemberMessage.Mode.CREDIT)));
         var report = new LeaseMessage.Pong(
                 1, 2, "a", false, true, 3, true, 4, 6, List.of(new LeaseMessage.Held(OTHER, 7, 8, 9)));
         return List.of(
@@ -104,7 +104,7 @@ final class BatchTest {
     }
 
     @Test
-    void pongsKeepTheListOfAbsentNodesThatRelease030Has() {
+    void pongsEndWithTheListThatRelease040Expects() {
         var pongs = new MemberMessage.Pongs(
                 false, false, 1, 2, true, false, 3, List.of(), List.of(), MemberMessage.Spent.NOTHING);
         BatchWriter writer = new BatchWriter("a");

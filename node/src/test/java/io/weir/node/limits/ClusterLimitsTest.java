@@ -7,6 +7,7 @@ import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.Members;
 import io.weir.node.limits.decide.BucketKey;
+import io.weir.node.limits.decide.GroupLog;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
@@ -14,8 +15,6 @@ import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.LimitView;
-import io.weir.protocol.cluster.LimitEnvelope;
-import io.weir.protocol.cluster.LimitMessage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Leave;
 import org.junit.jupiter.api.RepeatedTest;
@@ -79,20 +77,19 @@ class ClusterLimitsTest {
 
     /** Repeated, because only warm code is quick enough for a denial to overtake the last token. */
     @RepeatedTest(3)
-    void aSplitGroupKeepsItsBuckets(@TempDir Path directory) {
+    void aGroupThatAnEarlierReleaseHasSplitHasOneBucketForEachKey(@TempDir Path directory) {
         Policy.RateLimit slow = policy("slow", 0.001, 2, WhenOwnerLost.SHARE);
         List<ClusterLimits> nodes = new ArrayList<>();
         try (InProcessCluster cluster =
                 InProcessCluster.of(1, directory, system -> nodes.add(ClusterLimits.start(system)))) {
-            assertThat(take(nodes.get(0).of(slow), bytes("k"))).isEqualTo(Admission.ADMITTED);
-
             PartitionRange group =
                     PartitionRange.groupOf(BucketKey.of(LimitSpec.of(slow), "k").partition());
             OwnerRecords records = new OwnerRecords(cluster.system(0));
-            // As a node of release 0.3.0 does beside one of 0.2.0.
-            ClusterSharding.get(cluster.system(0))
-                    .shardRegion("weir-limit")
-                    .tell(new LimitEnvelope(BucketKey.PARTITIONS + group.first(), new LimitMessage.Split()), null);
+            // Release 0.3.0 has begun that beside a node of 0.2.0. It lasts through all rolling updates.
+            records.append(group, List.of(GroupLog.CLOSED))
+                    .toCompletableFuture()
+                    .join();
+            assertThat(take(nodes.get(0).of(slow), bytes("k"))).isEqualTo(Admission.ADMITTED);
             Await.until(
                     () -> "the split",
                     () -> records.read(group).toCompletableFuture().join().isSplit());

@@ -13,8 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 @JsonSubTypes({
     @JsonSubTypes.Type(value = LimitMessage.Asks.class, name = "asks"),
     @JsonSubTypes.Type(value = LimitMessage.Inspect.class, name = "inspect"),
-    @JsonSubTypes.Type(value = LimitMessage.Rouse.class, name = "rouse"),
-    @JsonSubTypes.Type(value = LimitMessage.Split.class, name = "split")
+    @JsonSubTypes.Type(value = LimitMessage.Rouse.class, name = "rouse")
 })
 public sealed interface LimitMessage extends ClusterMessage {
     /**
@@ -41,9 +40,6 @@ public sealed interface LimitMessage extends ClusterMessage {
 
     /** Starts the partition's owner when a node finds it missing. */
     record Rouse() implements LimitMessage {}
-
-    /** Makes a group give up its partitions, so that each can be placed on its own. Only from release 0.3.0. */
-    record Split() implements LimitMessage {}
 
     /** @param owner the owner's unique address */
     record Bucket(double tokens, long leased, String owner, List<BucketLease> leases) implements ClusterMessage {}

@@ -40,12 +40,7 @@ public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberM
         /** Their fallback shares, when pings end. The owner reserves the share of each member that does not reply. */
         USUAL,
         /** Also a few requests of each key, see {@link OwnerCredit}. */
-        CREDIT,
-        /**
-         * Only owners of release 0.3.0 send this, after a bucket was found empty. They reserve no shares then, so this node uses
-         * none. Members of that release use theirs only if all other core nodes report the owner as absent, which this one never does.
-         */
-        EXCEEDED
+        CREDIT
     }
 
     /**

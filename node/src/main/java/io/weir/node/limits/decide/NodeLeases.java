@@ -462,7 +462,7 @@ public final class NodeLeases {
 
     /** Drops the share before it creates the pong. Empty if the owner is outdated. See {@link OwnerTracker#onPing}. */
     Optional<Pong> ping(Ping ping, boolean rest, Mode mode, long nowNanos) {
-        if (!owners.onPing(ping, rest, mode, nowNanos)) {
+        if (!owners.onPing(ping, rest, nowNanos)) {
             return Optional.empty();
         }
         boolean report = ping.report() && !ping.fenced();

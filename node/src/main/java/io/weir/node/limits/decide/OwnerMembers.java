@@ -29,9 +29,6 @@ final class OwnerMembers {
 
     private long changedNanos;
 
-    private Set<String> lastView = Set.of();
-    private Set<String> lastWithoutOwner = Set.of();
-
     /**
      * The members as the owner's node sees them.
      *
@@ -215,8 +212,7 @@ final class OwnerMembers {
         for (MemberWatch watch : watches.values()) {
             if (watch.isSilent(nowNanos)) {
                 silent.add(watch.name());
-                Set<String> view = watch.hasReplied() ? watch.knownMembers() : withoutOwner(watch.knownMembers());
-                found.add(new SilenceTimeline.Silent(watch.name(), view, watch.gainsFrom(nowNanos)));
+                found.add(new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainsFrom(nowNanos)));
             } else {
                 silent.remove(watch.name());
             }
@@ -229,24 +225,9 @@ final class OwnerMembers {
     List<SilenceTimeline.Silent> notSurelyDormant() {
         return watches.values().stream()
                 .filter(watch -> watch.wasAwake() || !watch.hasReplied() && !watch.isRetired())
-                .map(watch -> new SilenceTimeline.Silent(
-                        watch.name(), withoutOwner(watch.knownMembers()), watch.gainedFrom(begunNanos)))
+                .map(watch ->
+                        new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainedFrom(begunNanos)))
                 .toList();
-    }
-
-    /**
-     * The view of a member that may still follow an earlier owner. Between nodes of release 0.3.0, the shares of an {@linkplain
-     * MemberMessage.Mode#EXCEEDED exceeded} partition are sized without the owner's node, for which any member can stand.
-     */
-    @SuppressWarnings("ReferenceEquality") // most members have the same view
-    private Set<String> withoutOwner(Set<String> view) {
-        if (view != lastView) {
-            lastView = view;
-            lastWithoutOwner = view.size() < 2
-                    ? view
-                    : view.stream().filter(member -> !member.equals(self)).collect(Collectors.toUnmodifiableSet());
-        }
-        return lastWithoutOwner;
     }
 
     Set<String> silentNames(long nowNanos) {

@@ -3,7 +3,6 @@ package io.weir.node.limits.decide;
 import io.weir.node.limits.decide.LeaseMessage.Held;
 import io.weir.node.limits.decide.LeaseMessage.Ping;
 import io.weir.node.limits.decide.LeaseMessage.Pong;
-import io.weir.node.limits.decide.MemberMessage.Mode;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
 import java.util.List;
 import java.util.Set;
@@ -39,14 +38,14 @@ final class OwnerTracker {
      *
      * @param rest no further pings will come, and the share stays inactive
      */
-    boolean onPing(Ping ping, boolean rest, Mode mode, long nowNanos) {
+    boolean onPing(Ping ping, boolean rest, long nowNanos) {
         OwnerWatch owner = watches[ping.partition()];
         if (ping.incarnation() < owner.incarnation) {
             return false;
         }
         if (!ping.fenced()) {
             owner.incarnation = ping.incarnation();
-            owner.onPing(rest ? null : heard(ping, mode, nowNanos), membership, nowNanos);
+            owner.onPing(rest ? null : heard(ping, nowNanos), membership, nowNanos);
         }
         return true;
     }
@@ -58,9 +57,9 @@ final class OwnerTracker {
         }
     }
 
-    private LastPing heard(Ping ping, Mode mode, long nowNanos) {
+    private LastPing heard(Ping ping, long nowNanos) {
         long base = ping.echo() == Long.MIN_VALUE ? nowNanos - times.shareEnd() : ping.echo() - ping.lagNanos();
-        return new LastPing(nowNanos, base, union(ping.members()), mode != Mode.EXCEEDED);
+        return new LastPing(nowNanos, base, union(ping.members()));
     }
 
     /** Reuses one set for all partitions that report the same members. */
@@ -158,13 +157,12 @@ final class OwnerTracker {
          * @param lastNanos when the last ping was received
          * @param baseNanos the start of T3: the node's last majority contact through the owner
          * @param members all that may have a share, in the owner's or this node's view
-         * @param reserved whether the owner reserves this node's share, see {@link Mode#EXCEEDED}
          */
-        record LastPing(long lastNanos, long baseNanos, Set<String> members, boolean reserved) {
+        record LastPing(long lastNanos, long baseNanos, Set<String> members) {
             LastPing seeing(Set<String> more) {
                 Set<String> all = new TreeSet<>(members);
                 all.addAll(more);
-                return new LastPing(lastNanos, baseNanos, all, reserved);
+                return new LastPing(lastNanos, baseNanos, all);
             }
         }
 
@@ -179,19 +177,12 @@ final class OwnerTracker {
         @Nullable
         Share share(@Nullable LastPing last, MembershipState node, long nowNanos) {
             if (last == null) {
-                return isolated(node.members, node, nowNanos);
+                return node.isIsolated(nowNanos) ? new Share(node.isolatedSince(), node.members, false) : null;
             }
             if (!isLost(last, node.times, nowNanos)) {
                 return null;
             }
-            return last.reserved()
-                    ? new Share(
-                            last.lastNanos() + node.times.wake(), last.members(), node.isShareCounted(last, nowNanos))
-                    : isolated(last.members(), node, nowNanos);
-        }
-
-        private static @Nullable Share isolated(Set<String> members, MembershipState node, long nowNanos) {
-            return node.isIsolated(nowNanos) ? new Share(node.isolatedSince(), members, false) : null;
+            return new Share(last.lastNanos() + node.times.wake(), last.members(), node.isShareCounted(last, nowNanos));
         }
 
         /** Control side. Records a ping and drops any active share. */

@@ -57,21 +57,6 @@ class NodeLeasesTest {
         assertThat(cell.admit(ms(502))).as("500 ms after the ask").isEqualTo(LimitCell.WAIT);
     }
 
-    /** An owner of release 0.3.0 reserves no share in that mode. */
-    @Test
-    void aNodeUsesNoShareOfAnExceededPartitionUnlessItIsIsolated() {
-        LimitCell cell = Fixture.cell(a, KEY, 0);
-        a.members(Fixture.ABC);
-        a.ping(owner.ping("a", ms(1)), false, Mode.EXCEEDED, ms(1));
-        a.watch(false, ms(400));
-        for (long at = 500; at <= 15_000; at += 500) {
-            a.confirmed(ms(at));
-            assertThat(cell.admit(ms(at))).as("at %d ms", at).isEqualTo(LimitCell.WAIT);
-        }
-        assertThat(admit(cell, 50, ms(20_000))).as("5 s without a majority").isEqualTo(10);
-        assertThat(a.counts().isolated()).isEqualTo(10);
-    }
-
     private long pinged;
 
     /** What requests say is left, with the milliseconds at which they come. */

@@ -204,8 +204,8 @@ class OwnerStateTest {
         OwnerState after = OwnerState.resume(carry, 2, "b", ABC, TIMES, ms(900), ms(900));
         ping(after, ms(900), a, b, c);
         assertThat(after.view(KEY, ms(900)).tokens())
-                .as("all shares had gained for 100 ms, each as if the partition had been exceeded")
-                .isBetween(14.0, 15.0);
+                .as("all shares had gained for 100 ms")
+                .isBetween(19.0, 20.0);
     }
 
     @Test
