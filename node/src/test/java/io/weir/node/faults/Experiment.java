@@ -3,6 +3,7 @@ package io.weir.node.faults;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weir.node.faults.Machines.Discovery;
+import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.Namespaces;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,7 +113,7 @@ final class Experiment {
                 System.out.println(
                         "\n  Skipped: no unsynced write was dropped. That needs root, loop devices, mkfs.ext4 and xfs_io.");
             }
-            if (Machines.faketime().isEmpty()) {
+            if (FakeTime.library().isEmpty()) {
                 System.out.println("\n  Skipped: no clock was stepped. That needs libfaketime.");
             }
             return report.objections().isEmpty();

@@ -6,6 +6,7 @@ import io.weir.node.faults.Event.Injected;
 import io.weir.node.faults.Event.Listening;
 import io.weir.node.faults.Event.Ready;
 import io.weir.node.faults.Fault.Kind;
+import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.Namespaces;
 import io.weir.node.testkit.ProcessCluster;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -94,17 +94,9 @@ final class Machines implements AutoCloseable {
         running.addAll(Host.ALL);
     }
 
-    /** The library that shifts the wall clock of a process. Its variant for threads would take a lock for each look at any clock. */
-    static Optional<Path> faketime() {
-        return Stream.of("lib/x86_64-linux-gnu", "lib/aarch64-linux-gnu", "lib64", "lib")
-                .map(lib -> Path.of("/usr", lib, "faketime/libfaketime.so.1"))
-                .filter(Files::exists)
-                .findFirst();
-    }
-
     /** The file is read once a second. */
     private List<String> clockVariables(Host host) {
-        return faketime()
+        return FakeTime.library()
                 .map(library -> List.of(
                         "LD_PRELOAD=" + library,
                         "FAKETIME_TIMESTAMP_FILE=" + folder.resolve(host + ".clock"),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.faults.Event.Operation;
 import io.weir.node.faults.Event.Route;
 import io.weir.node.testkit.Answer;
+import io.weir.node.testkit.FakeTime;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -70,7 +71,7 @@ final class Sabotage {
 
     /** A fault that has no effect would let every run pass. This ends the use of the run. */
     static void checkFaults(Run run, boolean ext4) throws IOException {
-        if (Machines.faketime().isPresent()) {
+        if (FakeTime.library().isPresent()) {
             run.machines.apply(Fault.stepClock(List.of(E2), 3_600));
             Await.until(() -> "the clock of e2 is an hour ahead", () -> run.clients
                     .admin(E2, "GET", "/health/live", "")

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A real process of Weir, from the classes under test and with the flags that the launcher gives it. */
@@ -13,10 +14,12 @@ public final class JvmChild implements AutoCloseable {
 
     private final Process process;
     private final Path log;
+    private final CompletableFuture<Void> cleanedUp;
 
     private JvmChild(Process process, Path log) {
         this.process = process;
         this.log = log;
+        cleanedUp = process.onExit().thenRun(() -> FakeTime.cleanUpAfter(process.pid()));
     }
 
     /**
@@ -65,7 +68,7 @@ public final class JvmChild implements AutoCloseable {
     }
 
     /** Starts a node of another release, from its class path. */
-    public static JvmChild startRelease(String classPath, Path log, List<String> arguments) {
+    static JvmChild startRelease(List<String> wrapper, String classPath, Path log, List<String> arguments) {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@src/main/dist/jvm/node.args",
@@ -73,6 +76,7 @@ public final class JvmChild implements AutoCloseable {
                 "-cp",
                 classPath,
                 "io.weir.node.app.Main");
+        builder.command().addAll(0, wrapper);
         builder.command().addAll(arguments);
         try {
             return new JvmChild(
@@ -130,6 +134,7 @@ public final class JvmChild implements AutoCloseable {
                 process.destroyForcibly();
                 throw new AssertionError("did not end within " + seconds + " s:\n" + output());
             }
+            cleanedUp.join();
             return process.exitValue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -31,10 +31,10 @@ public final class Ports {
                 .toList();
     }
 
-    /** A base port whose whole demo is free: three ports each from the offsets 0, 100, 200, 363 and 1021. */
+    /** A base port whose whole demo is free: four ports each from the offsets 0, 100, 200, 363 and 1021. */
     public static int freeDemoBase() {
         return next(LOWEST, base -> IntStream.of(0, 100, 200, 363, 1021)
-                .flatMap(offset -> IntStream.range(base + offset, base + offset + 3))
+                .flatMap(offset -> IntStream.range(base + offset, base + offset + 4))
                 .allMatch(Ports::isFree));
     }
 

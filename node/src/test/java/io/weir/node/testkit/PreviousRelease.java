@@ -18,11 +18,14 @@ import java.util.stream.Stream;
 public enum PreviousRelease {
     V0_4_0("9ea6379e", "policy-api", "policies/*", "cli", "kubernetes", "importers"),
     V0_3_0("8905c4eb", "policy-api", "policies/*", "cli", "kubernetes"),
-    V0_2_0("2b71537a", "policy-api", "policies/*", "cli");
+    V0_2_0("2b71537a", "policy-api", "policies/*", "cli"),
+    V0_1_0("326b5f6");
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private final String commit;
+
+    @SuppressWarnings("ImmutableEnumChecker") // toList is immutable
     private final List<String> modules;
 
     /** @param modules beside the three that every release has */
@@ -37,9 +40,20 @@ public enum PreviousRelease {
         return values()[0];
     }
 
-    /** The last release, and with {@code --long} all. */
+    /** The last release, and with {@code --long} all that have the policy API. */
     public static Stream<PreviousRelease> tested() {
-        return Stream.of(values()).limit(Scale.of(1, values().length));
+        return Stream.of(values())
+                .filter(release -> release.modules.contains("policy-api"))
+                .limit(Scale.of(1, values().length));
+    }
+
+    public boolean isAtLeast(PreviousRelease other) {
+        return compareTo(other) <= 0;
+    }
+
+    /** Such as {@code 0.3.0}. */
+    public String version() {
+        return name().substring(1).replace('_', '.');
     }
 
     private Path folder() {

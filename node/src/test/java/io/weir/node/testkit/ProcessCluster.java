@@ -51,6 +51,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Map<Integer, String> releases = new ConcurrentHashMap<>();
     private final boolean tls;
     private final List<String> more;
+    private final List<String> unset = new CopyOnWriteArrayList<>();
     private @Nullable Namespaces network;
 
     private ProcessCluster(Path folder, int size, boolean tls, String... more) {
@@ -68,7 +69,7 @@ public final class ProcessCluster implements AutoCloseable {
     /**
      * Starts nodes 0 to size - 1 and waits until all are ready.
      *
-     * @param size at most 3
+     * @param size at most 4
      * @param document {@code @PORT@} stands for the listener's port, {@code @TLS@} for that of another one; nodes add their
      *     number. Empty for none
      * @param settings more of them, for all nodes: {@code key=value}; for one node: {@code 2:key=value}, where
@@ -80,10 +81,16 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** The same, with nodes of another release until they are {@link #update updated}. */
-    public static ProcessCluster startRelease(Path folder, int size, String document, String classPath) {
-        ProcessCluster cluster = new ProcessCluster(folder, size, false);
+    public static ProcessCluster startRelease(
+            Path folder, int size, String document, String classPath, String... settings) {
+        ProcessCluster cluster = new ProcessCluster(folder, size, false, settings);
         IntStream.range(0, size).forEach(node -> cluster.releases.put(node, classPath));
         return start(cluster, document);
+    }
+
+    /** Starts no node, so that the test can fill the data directories. The first starts must be in the order of the nodes. */
+    public static ProcessCluster prepare(Path folder, int size, String... settings) {
+        return writeFiles(new ProcessCluster(folder, size, false, settings), "");
     }
 
     /** Stops a node in order, starts it with the classes under test, and waits until it is ready. */
@@ -103,10 +110,20 @@ public final class ProcessCluster implements AutoCloseable {
         releases.remove(node);
     }
 
-    /** The same, to another release. */
+    /** The node's next start uses another release. */
+    public void install(int node, String classPath) {
+        releases.put(node, classPath);
+    }
+
+    /** Leaves a setting out of later starts, for a release that does not have it. */
+    public void unset(String key) {
+        unset.add(key);
+    }
+
+    /** As {@link #update(int)}, to another release. */
     public void update(int node, String classPath) {
         nodes.get(node).terminate();
-        releases.put(node, classPath);
+        install(node, classPath);
         startAgain(node);
     }
 
@@ -127,6 +144,11 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private static ProcessCluster start(ProcessCluster cluster, String document) {
+        writeFiles(cluster, document).startAll();
+        return cluster;
+    }
+
+    private static ProcessCluster writeFiles(ProcessCluster cluster, String document) {
         Path folder = cluster.folder;
         try {
             Files.createDirectories(folder);
@@ -138,7 +160,6 @@ public final class ProcessCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        cluster.startAll();
         return cluster;
     }
 
@@ -164,13 +185,17 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts a node again that has ended, and waits until it is ready. Any thread, one for each node. */
     public void startAgain(int node) {
-        nodes.set(node, startNode(node));
+        startUnready(node);
         awaitReady(node);
     }
 
     /** Starts a node again that has ended, and does not wait. */
     public void startUnready(int node) {
-        nodes.set(node, startNode(node));
+        if (node == nodes.size()) {
+            nodes.add(startNode(node));
+        } else {
+            nodes.set(node, startNode(node));
+        }
     }
 
     /** Starts those again that have ended: on a machine that stands still for seconds the others remove a node. */
@@ -241,6 +266,7 @@ public final class ProcessCluster implements AutoCloseable {
             settings.add("weir.cluster.tls.key=" + leaf.key());
             settings.add("weir.cluster.tls.trust=" + leaf.authority());
         }
+        settings.removeIf(setting -> unset.contains(setting.substring(0, setting.indexOf('='))));
         for (String setting : settings) {
             arguments.add("--set");
             arguments.add(setting);
@@ -249,7 +275,7 @@ public final class ProcessCluster implements AutoCloseable {
         String release = releases.get(node);
         return release == null
                 ? JvmChild.start(wrapper, "node", log, arguments)
-                : JvmChild.startRelease(release, log, arguments);
+                : JvmChild.startRelease(wrapper, release, log, arguments);
     }
 
     private CertFolder.Leaf certificate(int node) {
@@ -325,6 +351,10 @@ public final class ProcessCluster implements AutoCloseable {
     /** What the node says of each exchange, as a file. */
     public Path accessLog(int node) {
         return folder.resolve("node-" + node + ".access");
+    }
+
+    public int clusterPort(int node) {
+        return clusterPorts.get(node);
     }
 
     public int dataPort(int node) {

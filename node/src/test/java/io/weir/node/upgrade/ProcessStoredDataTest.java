@@ -1,0 +1,370 @@
+package io.weir.node.upgrade;
+
+import static io.weir.node.testkit.PreviousRelease.V0_2_0;
+import static io.weir.node.testkit.PreviousRelease.V0_3_0;
+import static io.weir.node.testkit.PreviousRelease.V0_4_0;
+import static io.weir.node.upgrade.StoredData.WRITTEN;
+import static io.weir.node.upgrade.StoredData.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.PreviousRelease;
+import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Starts nodes on the data directories that {@link StoredDataWriter} has made with each release. */
+@ExtendWith(ClusterSlot.class)
+class ProcessStoredDataTest {
+    private static final String USAGE = "/v1/usage?from=2026-06-10&to=2026-06-11&by=consumer&route=";
+
+    /** The entries of the audit log, with the releases whose data has them. A star stands for an id or a port. */
+    private static final String AUDIT =
+            """
+            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 PUT /v1/config 200
+            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 PUT /v1/config 200
+            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 POST /v1/revocations 200
+            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 POST /v1/tokens 201
+            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 POST /v1/upstreams/retired/endpoints/127.0.0.1:2/drain 200
+            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 PUT /v1/certificates/partner 200
+                        0.3.0       | node-0 POST /v1/revocations 200
+                  0.2.0 0.3.0 0.4.0 | node-0 POST /v1/maintenance/works/on 200
+                  0.2.0 0.3.0 0.4.0 | node-0 POST /v1/errors/*/mute 200
+                  0.2.0 0.3.0 0.4.0 | node-0 POST /v1/errors/*/comments 200
+                        0.3.0       | node-1 PUT /v1/config 200
+                        0.3.0       | node-1 DELETE /v1/revocations/* 200
+                        0.3.0       | node-0 POST /v1/revocations 200
+                        0.3.0       | node-0 POST /v1/tokens 201
+                        0.3.0       | node-1 POST /v1/revocations 200
+                        0.3.0       | node-1 POST /v1/tokens 201
+                        0.3.0       | node-2 POST /v1/revocations 200
+                        0.3.0       | node-2 POST /v1/tokens 201
+                              0.4.0 | node-0 PUT /v1/consumers/bob 201
+                              0.4.0 | node-0 POST /v1/consumers/bob/keys 201
+                              0.4.0 | node-0 PUT /v1/upstreams/app/registrations/* 200
+                              0.4.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
+                              0.4.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
+                              0.4.0 | node-0 DELETE /v1/upstreams/app/registrations/* 200
+            """;
+
+    private final Properties generated = new Properties();
+
+    @TempDir
+    private Path folder;
+
+    /** A release that is added to the enum needs its archive. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_3_0")
+    void aNodeOpensAllThatAReleaseHasStored(PreviousRelease release) throws Exception {
+        try (StoredData data = open(release)) {
+            data.cluster.startAll();
+            if (!release.isAtLeast(V0_4_0)) {
+                restartWithOnlyTheLog(data.cluster);
+            }
+
+            assertRevisions(data, 0, "two", 2, 1);
+            assertAudit(data, release);
+            assertThat(revoked(data, 0)).containsExactly("mallory");
+            assertAccess(data, 0, List.of("ci"));
+            if (release.isAtLeast(V0_2_0)) {
+                assertReports(data, 0, 3);
+                assertQuota(data, 0, 3);
+            }
+            if (release.isAtLeast(V0_4_0)) {
+                assertCustomers(data);
+                assertMoney(data);
+                assertIdempotency(data);
+            }
+            assertRestore(data, 0);
+        }
+    }
+
+    @Test
+    void theDifferentStoresOfThreeNodesAreMerged() throws Exception {
+        try (StoredData data = open(V0_3_0)) {
+            ProcessCluster cluster = data.cluster;
+            // With a fourth seed that never starts, the move waits for all three nodes.
+            cluster.set("weir.cluster.seeds="
+                    + Stream.concat(IntStream.range(0, 3).mapToObj(cluster::clusterPort), Ports.lasting(1).stream())
+                            .map(port -> "127.0.0.1:" + port)
+                            .collect(Collectors.joining(",")));
+            cluster.startAll();
+            assertThat(output(cluster, 3)).contains("the state of 3 core nodes is moved into the log");
+
+            assertAudit(data, V0_3_0);
+            for (int node = 0; node < 3; node++) {
+                assertRevisions(data, node, "three", 3, 2, 1);
+                assertThat(revoked(data, node)).containsExactlyInAnyOrder("mallory", "only-0", "only-1", "only-2");
+                assertAccess(data, node, List.of("ci", "only-0", "only-1", "only-2"));
+                assertReports(data, node, 6);
+            }
+            assertQuota(data, 2, 6);
+            assertRestore(data, 0);
+        }
+    }
+
+    @Test
+    void aCrashDuringTheMoveLosesNothingAndALatecomerAddsItsOwn() throws Exception {
+        try (StoredData data = open(V0_3_0)) {
+            ProcessCluster cluster = data.cluster;
+            cluster.startUnready(0);
+            cluster.startUnready(1);
+            Await.until(() -> output(cluster, 2), () -> output(cluster, 2).contains("is moved into the log"));
+            for (int node : List.of(0, 1)) {
+                cluster.node(node).kill();
+            }
+            cluster.startUnready(1);
+            cluster.startAgain(0);
+            cluster.awaitReady(1);
+            // After the crash, node 0 may be a latecomer, and add the revocation whose deletion it has missed.
+            assertThat(revoked(data, 1)).contains("mallory", "only-0", "only-1").doesNotContain("only-2");
+            assertAccess(data, 1, List.of("ci", "only-0", "only-1"));
+            assertThat(spent(data, 1, "month", "alice")).isEqualTo(5);
+            assertRestore(data, 1);
+
+            cluster.startAgain(2);
+            Await.until(
+                    () -> "the latecomer's revocation", () -> revoked(data, 0).contains("only-2"));
+            Await.until(() -> "the latecomer's count", () -> spent(data, 0, "month", "alice") == 6);
+            assertRevisions(data, 2, "one", 4, 3, 2, 1);
+
+            assertThat(cluster.delete(0, "/v1/cluster/cut-off/node-2").statusCode())
+                    .isEqualTo(409);
+            cluster.node(2).terminate();
+            Await.until(() -> "it is away", () -> cluster.get(0, "/v1/status").contains("weir delete node node-2"));
+            Await.until(
+                    () -> "it is deleted",
+                    () -> cluster.delete(0, "/v1/cluster/cut-off/node-2").statusCode() == 200);
+            Await.until(
+                    () -> "it is no voter", () -> !cluster.get(0, "/v1/cluster").contains("node-2"));
+        }
+    }
+
+    private StoredData open(PreviousRelease release) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(StoredData.archive(release)))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = folder.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+                Files.setLastModifiedTime(file, FileTime.from(WRITTEN)); // a node takes the age of its data from it
+            }
+        }
+        try (Reader values = Files.newBufferedReader(folder.resolve(StoredData.GENERATED))) {
+            generated.load(values);
+        }
+        return new StoredData(folder, release, WRITTEN.plus(Duration.ofMinutes(10)));
+    }
+
+    private String generated(String name) {
+        return Objects.requireNonNull(generated.getProperty(name), name);
+    }
+
+    private static String output(ProcessCluster cluster, int nodes) {
+        return IntStream.range(0, nodes)
+                .mapToObj(node -> cluster.node(node).output())
+                .collect(Collectors.joining());
+    }
+
+    private void restartWithOnlyTheLog(ProcessCluster cluster) throws IOException {
+        Path data = folder.resolve("node-0");
+        Await.until(cluster.node(0)::output, () -> Files.exists(DurableDataAge.mergedMarker(data)));
+        cluster.node(0).kill();
+        Files.delete(data.resolve("durable/data.mdb"));
+        Files.deleteIfExists(data.resolve("errors/alerts"));
+        cluster.startAll();
+    }
+
+    /** For each item of the list, the values at these places, separated by spaces. */
+    private static List<String> rows(JsonNode list, String... pointers) {
+        return StreamSupport.stream(list.spliterator(), false)
+                .map(item -> row(item, pointers))
+                .toList();
+    }
+
+    private static String row(JsonNode item, String... pointers) {
+        return Stream.of(pointers)
+                .map(pointer -> item.at("/" + pointer).isMissingNode()
+                        ? "(no " + pointer + " in " + item + ")"
+                        : item.at("/" + pointer).asText())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static void assertRevisions(StoredData data, int node, String text, int... numbers) {
+        assertThat(data.request(node, "/text", "alice-key").body()).isEqualTo(text);
+        List<String> expected =
+                IntStream.of(numbers).mapToObj(Integer::toString).toList();
+        // A node copies the revisions that it has missed in the background.
+        Await.until(() -> "the revisions " + expected + ": " + data.get(node, "/v1/config/revisions"), () -> rows(
+                        data.get(node, "/v1/config/revisions").path("revisions"), "revision")
+                .equals(expected));
+    }
+
+    private static void assertRestore(StoredData data, int node) {
+        Await.until(
+                () -> "a change",
+                () -> data.cluster
+                                .post(node, "/v1/config/revisions/1/restore", "", data.cluster.token())
+                                .statusCode()
+                        == 200);
+        assertThat(data.request(node, "/text", "alice-key").body()).isEqualTo("one");
+    }
+
+    private static List<String> revoked(StoredData data, int node) {
+        return rows(data.get(node, "/v1/revocations").path("revocations"), "value");
+    }
+
+    private void assertAccess(StoredData data, int node, List<String> tokens) {
+        assertThat(data.request(node, "/text", "mallory-key").status()).isEqualTo(401);
+
+        assertThat(data.get(node, "/v1/tokens").path("tokens"))
+                .filteredOn(token -> !row(token, "id").startsWith("node-"))
+                .map(token -> row(token, "name", "role"))
+                .containsExactlyInAnyOrderElementsOf(
+                        tokens.stream().map(name -> name + " viewer").toList());
+        for (String name : tokens) {
+            assertThat(data.cluster.status(node, "/v1/routes", generated("token." + name)))
+                    .isEqualTo(200);
+            assertThat(data.cluster.status(node, "/v1/tokens", generated("token." + name)))
+                    .isEqualTo(403);
+        }
+
+        assertThat(data.get(node, "/v1/upstreams").path("upstreams"))
+                .filteredOn(upstream -> upstream.path("name").asText().equals("retired"))
+                .map(upstream -> row(upstream, "endpoints/0/draining"))
+                .containsExactly("true");
+        assertThat(row(data.get(node, "/v1/certificates/partner"), "sha256")).isEqualTo(generated("certificate"));
+    }
+
+    private static void assertAudit(StoredData data, PreviousRelease release) {
+        List<String> expected = AUDIT.lines()
+                .filter(line -> line.substring(0, line.indexOf('|')).contains(release.version()))
+                .map(line -> line.substring(line.indexOf('|') + 1).strip())
+                .toList();
+        assertThat(rows(data.get(0, "/v1/audit").path("entries"), "node", "method", "resource", "outcome"))
+                .map(entry -> entry.replaceAll("\\p{XDigit}{16,}|(?<=registrations/)\\S+", "*"))
+                .isEqualTo(expected);
+    }
+
+    private void assertReports(StoredData data, int node, int requests) {
+        assertThat(rows(data.get(node, USAGE + "quota").path("rows"), "key/consumer", "figures/requests"))
+                .contains("alice " + requests);
+        assertThat(row(data.get(node, USAGE + "broken"), "total/requests", "total/errors"))
+                .isEqualTo("2 2");
+
+        JsonNode groups = data.get(node, "/v1/errors?route=broken&state=muted").path("groups");
+        assertThat(rows(groups, "state", "count")).containsExactly("muted 2");
+        assertThat(data.get(node, "/v1/errors/" + row(groups, "0/id"))
+                        .path("activity")
+                        .findValuesAsText("text"))
+                .containsOnlyOnce("known");
+
+        JsonNode alerts = data.get(node, "/v1/alerts").path("alerts");
+        assertThat(rows(alerts, "name", "state", "since")).containsExactly("broken firing " + generated("alert.since"));
+        assertThat(rows(alerts.at("/0/notifications"), "status")).containsExactly("sent");
+        assertThat(data.webhook.requests()).as("it is not sent again").isEmpty();
+
+        assertThat(data.request(node, "/closed", "").status()).as("maintenance").isEqualTo(503);
+    }
+
+    private static long spent(StoredData data, int node, String policy, String key) {
+        return data.get(node, "/v1/limits?policy=" + policy + "&key=" + key)
+                .findPath("spent")
+                .asLong(-1);
+    }
+
+    /** The quota is 10. */
+    private static void assertQuota(StoredData data, int node, int spent) {
+        assertThat(spent(data, node, "month", "alice")).isEqualTo(spent);
+        for (int count = spent; count < 10; count++) {
+            assertThat(data.request(node, "/quota", "alice-key").status()).isEqualTo(200);
+        }
+        assertThat(data.request(node, "/quota", "alice-key").problem()).isEqualTo("quota-exceeded");
+    }
+
+    private void assertCustomers(StoredData data) throws GeneralSecurityException {
+        String carol = generated("consumer.carol");
+        assertThat(rows(data.get(0, "/v1/consumers").path("consumers"), "name", "plan", "api-keys/0/name"))
+                .containsExactly("bob gold main", carol + " free laptop");
+        assertThat(row(data.get(0, "/v1/consumers/bob"), "external-id", "metadata/seats"))
+                .isEqualTo("cus_1 5");
+        assertThat(IntStream.range(0, StoredData.MANY_KEYS).filter(key -> key % 99 == 0))
+                .allSatisfy(
+                        key -> assertThat(spent(data, 0, "each", "key-" + key)).isEqualTo(1));
+        assertThat(spent(data, 0, "month", "bob")).isEqualTo(1);
+        assertThat(spent(data, 0, "@plan", "bob")).isEqualTo(4);
+        assertThat(rows(data.get(0, USAGE + "sold").path("rows"), "key/consumer", "figures/requests"))
+                .containsExactly("bob 4", carol + " 2");
+        assertThat(data.request(0, "/sold", generated("key.bob")).status()).isEqualTo(200);
+        assertThat(spent(data, 0, "@plan", "bob")).isEqualTo(5);
+
+        assertThat(row(
+                        json(data.portal("GET", "account", "").body()),
+                        "consumer",
+                        "email",
+                        "plan/name",
+                        "requested",
+                        "keys/0/name"))
+                .isEqualTo(carol + " carol@example.com free gold laptop");
+        assertThat(rows(json(data.portal("GET", "usage", "").body()).path("quotas"), "policy", "used", "left"))
+                .containsExactly("@plan 2 1");
+        assertThat(data.request(0, "/sold", generated("key.carol")).status()).isEqualTo(200);
+        assertThat(data.request(0, "/sold", generated("key.carol")).problem()).isEqualTo("quota-exceeded");
+        data.admin(0, "POST", "/v1/sign-ups/" + carol + "/approve", "{\"plan\":\"gold\"}");
+        assertThat(data.request(0, "/sold", generated("key.carol")).status()).isEqualTo(200);
+    }
+
+    private static String budget(StoredData data, String policy, String key) {
+        return row(data.get(0, "/v1/budgets?policy=" + policy + "&key=" + key), "budgets/0/spent", "budgets/0/left");
+    }
+
+    private void assertMoney(StoredData data) {
+        assertThat(budget(data, "monthly", "alice")).isEqualTo("0.25 49.75");
+        assertThat(budget(data, "monthly", "bob")).isEqualTo("0.50 49.50");
+        assertThat(budget(data, "prepaid", "alice")).isEqualTo("0.25 9.75");
+        assertThat(budget(data, "prepaid", "bob")).isEqualTo("0.50 24.50");
+
+        data.admin(
+                0, "POST", "/v1/budgets/prepaid/top-ups", "{\"key\":\"bob\",\"amount\":\"25\",\"id\":\"payment-2\"}");
+        assertThat(budget(data, "prepaid", "bob")).as("a repeated top-up").isEqualTo("0.50 24.50");
+
+        data.registerBackend();
+        assertThat(data.complete("/prepaid", generated("key.bob")).status()).isEqualTo(200);
+        Await.until(() -> budget(data, "prepaid", "bob"), () -> budget(data, "prepaid", "bob")
+                .equals("0.75 24.25"));
+    }
+
+    private void assertIdempotency(StoredData data) {
+        int forwarded = data.backend.requests().size();
+        for (String key : List.of("alice-key", generated("key.bob"))) {
+            WireMessage replayed = data.pay(key, "order-1", "{}");
+            assertThat(replayed.field("Idempotent-Replayed")).contains("true");
+            assertThat(replayed.body()).isEqualTo(StoredData.RESPONSE);
+            assertThat(data.pay(key, "order-1", "[]").problem()).isEqualTo("idempotency-key-reused");
+        }
+        assertThat(data.backend.requests()).hasSize(forwarded);
+    }
+}

@@ -1,0 +1,307 @@
+package io.weir.node.upgrade;
+
+import static io.weir.node.testkit.PreviousRelease.V0_2_0;
+import static io.weir.node.testkit.PreviousRelease.V0_3_0;
+import static io.weir.node.testkit.PreviousRelease.V0_4_0;
+import static io.weir.node.upgrade.StoredData.WRITTEN;
+import static io.weir.node.upgrade.StoredData.bytes;
+import static io.weir.node.upgrade.StoredData.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.testkit.PreviousRelease;
+import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.hash.Sha256;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the release that {@code -Dweir.release} names, and packs its data directories for {@link ProcessStoredDataTest}. It is not part
+ * of the test suite, and needs the history of the repository. {@code docs/dev/releases.md} has the command.
+ */
+class StoredDataWriter {
+    /** A line that names a release is left out for the earlier ones. */
+    private static final String CONFIGURATION =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:0" }]
+            upstreams:
+              - { name: app, endpoints: [{ address: "127.0.0.1:1", backup: true }] } # 0.4.0
+              - { name: retired, endpoints: ["127.0.0.1:2"] }
+            consumers:
+              - { name: alice, api-keys: [{ sha256: "@ALICE@" }] }
+              - { name: mallory, api-keys: [{ sha256: "@MALLORY@" }] }
+            policies:
+              - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
+              - { name: month, rate-limit: { key: consumer, quota: { requests: 10, per: month } } } # 0.2.0
+              - { name: each, rate-limit: { key: "header:X-Key", quota: { requests: 2, per: month } } } # 0.4.0
+              - { name: works, maintenance: { enabled: false } } # 0.2.0
+              - { name: monthly, budget: { key: consumer, amount: 50, per: month, prices: { m: { input: 1000, output: 2000 } } } } # 0.4.0
+              - { name: prepaid, budget: { key: consumer, balance: 0, prices: { m: { input: 1000, output: 2000 } } } } # 0.4.0
+              - { name: once, idempotency: {} } # 0.4.0
+              - { name: login, authenticate: { any-of: [{ jwt: { issuer: "https://id.example.com", secret: "env:LOGIN_SECRET" } }] } } # 0.4.0
+            routes:
+              - { name: text, match: { path: /text }, policies: [keys], respond: { status: 200, body: "@TEXT@" } }
+              - { name: quota, match: { path: /quota }, policies: [keys, month], respond: { status: 200 } } # 0.2.0
+              - { name: broken, match: { path: /broken }, respond: { status: 500 } } # 0.2.0
+              - { name: closed, match: { path: /closed }, policies: [works], respond: { status: 200 } } # 0.2.0
+              - { name: many, match: { path: /many }, policies: [each], respond: { status: 200 } } # 0.4.0
+              - { name: sold, match: { path: /sold }, policies: [keys], respond: { status: 200 } } # 0.4.0
+              - { name: monthly, match: { path: /monthly/** }, policies: [keys, monthly], to: app } # 0.4.0
+              - { name: prepaid, match: { path: /prepaid/** }, policies: [keys, prepaid], to: app } # 0.4.0
+              - { name: pay, match: { path: /pay }, policies: [keys, once], to: app } # 0.4.0
+              - { name: portal, match: { path: /portal/** }, policies: [login], portal: { plans: [free, gold] } } # 0.4.0
+            plans: # 0.4.0
+              - { name: free, routes: [sold], quota: { requests: 3, per: month } } # 0.4.0
+              - { name: gold, routes: [sold], quota: { requests: 100, per: month }, approval: true } # 0.4.0
+            alerts: # 0.2.0
+              - { name: broken, when: "errors(broken) >= 1 over 30m", to: { webhook: "env:WEBHOOK" } } # 0.2.0
+            """;
+
+    private final PreviousRelease release = Stream.of(PreviousRelease.values())
+            .filter(known -> known.version().equals(System.getProperty("weir.release")))
+            .findFirst()
+            .orElseThrow(() -> new IllegalArgumentException("name a release, as in -Dweir.release=0.3.0"));
+    private final Map<String, String> generated = new TreeMap<>();
+
+    @Test
+    void write(@TempDir Path folder) throws Exception {
+        String classPath = release.classPath();
+        try (StoredData data = new StoredData(folder, release, WRITTEN)) {
+            ProcessCluster cluster = data.cluster;
+            IntStream.range(0, StoredData.nodes(release)).forEach(node -> cluster.install(node, classPath));
+            cluster.unset("weir.access-log.output"); // 0.1.0 has another name for it
+            if (release.isAtLeast(V0_4_0)) {
+                // So that the directory has files of tables, as that of a large installation has.
+                cluster.set("pekko.cluster.distributed-data.weir.table-memory=300");
+            }
+            IntStream.range(0, StoredData.nodes(release)).forEach(cluster::startUnready);
+            configure(cluster, 0, "one");
+            IntStream.range(0, StoredData.nodes(release)).forEach(cluster::awaitReady);
+            configure(cluster, 0, "two");
+
+            writeAccess(data);
+            if (release.isAtLeast(V0_2_0)) {
+                writeCounts(data);
+            }
+            if (release.isAtLeast(V0_4_0)) {
+                writeCustomers(data);
+            }
+            stop(cluster, 0);
+            if (release == V0_3_0) {
+                diverge(data);
+            }
+        }
+        pack(folder);
+    }
+
+    private void configure(ProcessCluster cluster, int node, String text) {
+        String yaml = CONFIGURATION
+                .lines()
+                .filter(line -> Stream.of(PreviousRelease.values())
+                        .allMatch(since -> release.isAtLeast(since) || !line.endsWith("# " + since.version())))
+                .map(line -> line.replaceFirst(" # .*", "") + "\n")
+                .collect(Collectors.joining())
+                .replace("@ALICE@", Sha256.hex(bytes("alice-key")))
+                .replace("@MALLORY@", Sha256.hex(bytes("mallory-key")))
+                .replace("@TEXT@", text);
+        // A rejected attempt would be in the audit log.
+        Await.until(cluster.node(node)::output, () -> cluster.isReady(node) || lacksOnlyAConfiguration(cluster));
+        HttpResponse<String> response = cluster.tryPut(node, yaml);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
+
+    private boolean lacksOnlyAConfiguration(ProcessCluster cluster) {
+        return IntStream.range(0, StoredData.nodes(release))
+                .allMatch(node -> cluster.readiness(node).contains("PUT /v1/config"));
+    }
+
+    private void writeAccess(StoredData data) throws GeneralSecurityException {
+        revoke(data, 0, "mallory");
+        generated.put("token.ci", token(data, 0, "ci"));
+        data.admin(0, "POST", "/v1/upstreams/retired/endpoints/127.0.0.1:2/drain", "");
+
+        TestCertificate certificate = TestCa.root("unused")
+                .leaf("partner")
+                .hosts("partner.example.com")
+                .valid(WRITTEN.minus(Duration.ofDays(1)), WRITTEN.plus(Duration.ofDays(90)))
+                .signedByItself();
+        HttpResponse<String> upload = data.cluster.send(
+                0,
+                "PUT",
+                "/v1/certificates/partner",
+                "application/x-pem-file",
+                certificate.chainPem() + certificate.keyPem());
+        assertThat(upload.statusCode()).as(upload.body()).isBetween(200, 201);
+        generated.put("certificate", Sha256.hex(certificate.leaf().getEncoded()));
+        if (release == V0_3_0) {
+            generated.put("revocation.pardoned", revoke(data, 0, "pardoned"));
+        }
+    }
+
+    private static String revoke(StoredData data, int node, String consumer) {
+        return data.admin(node, "POST", "/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"" + consumer + "\"}")
+                .findPath("id")
+                .asText();
+    }
+
+    private static String token(StoredData data, int node, String name) {
+        return data.admin(node, "POST", "/v1/tokens", "{\"name\":\"" + name + "\",\"role\":\"viewer\"}")
+                .path("secret")
+                .asText();
+    }
+
+    private void writeCounts(StoredData data) {
+        data.admin(0, "POST", "/v1/maintenance/works/on", "");
+        for (int i = 0; i < 3; i++) {
+            expect(200, data.request(0, "/quota", "alice-key"));
+        }
+        for (int i = 0; i < 2; i++) {
+            expect(500, data.request(0, "/broken", ""));
+        }
+        Await.until(
+                () -> "the alert is sent: " + data.get(0, "/v1/alerts"),
+                () -> data.get(0, "/v1/alerts").findValuesAsText("status").contains("sent"));
+        generated.put("alert.since", data.get(0, "/v1/alerts").findPath("since").asText());
+        String group = data.get(0, "/v1/errors?route=broken").at("/groups/0/id").asText();
+        data.admin(0, "POST", "/v1/errors/" + group + "/mute", "");
+        data.admin(0, "POST", "/v1/errors/" + group + "/comments", "{\"text\":\"known\"}");
+    }
+
+    /** Each kind of row is written before and after a snapshot of the log. */
+    private void writeCustomers(StoredData data) throws GeneralSecurityException {
+        data.admin(
+                0,
+                "PUT",
+                "/v1/consumers/bob",
+                "{\"plan\":\"gold\",\"external-id\":\"cus_1\",\"metadata\":{\"seats\":5}}");
+        String bob = data.admin(0, "POST", "/v1/consumers/bob/keys", "{\"name\":\"main\"}")
+                .path("key")
+                .asText();
+        generated.put("key.bob", bob);
+        for (int i = 0; i < 4; i++) {
+            expect(200, data.request(0, "/sold", bob));
+        }
+        expect(200, data.request(0, "/quota", bob));
+        String registration = data.registerBackend();
+        data.admin(
+                0, "POST", "/v1/budgets/prepaid/top-ups", "{\"key\":\"bob\",\"amount\":\"25\",\"id\":\"payment-2\"}");
+        spend(data, bob);
+        pay(data, bob);
+
+        for (int key = 0; key < StoredData.MANY_KEYS; key++) {
+            expect(200, data.request(0, "/many", "key-" + key));
+        }
+
+        signUp(data);
+        data.admin(
+                0, "POST", "/v1/budgets/prepaid/top-ups", "{\"key\":\"alice\",\"amount\":\"10\",\"id\":\"payment-1\"}");
+        spend(data, bob);
+        spend(data, "alice-key");
+        pay(data, "alice-key");
+        data.admin(0, "DELETE", registration, "");
+    }
+
+    private void signUp(StoredData data) throws GeneralSecurityException {
+        expect(200, data.portal("PUT", "plan", "{\"plan\":\"free\"}"));
+        String carol = expect(201, data.portal("POST", "keys", "{\"name\":\"laptop\"}"))
+                .path("key")
+                .asText();
+        generated.put("key.carol", carol);
+        JsonNode account = expect(202, data.portal("PUT", "plan", "{\"plan\":\"gold\"}"));
+        generated.put("consumer.carol", account.path("consumer").asText());
+        for (int i = 0; i < 2; i++) {
+            expect(200, data.request(0, "/sold", carol));
+        }
+    }
+
+    private static void spend(StoredData data, String key) {
+        expect(200, data.complete("/monthly", key));
+        expect(200, data.complete("/prepaid", key));
+    }
+
+    private static void pay(StoredData data, String key) {
+        expect(200, data.pay(key, "order-1", "{}"));
+        Await.until(
+                () -> "the response is stored",
+                () -> data.pay(key, "order-1", "{}").status() == 200);
+    }
+
+    /** Node 0 has stopped, and misses a revision and a deletion. Then each node runs alone, and stores what no other one has. */
+    private void diverge(StoredData data) {
+        ProcessCluster cluster = data.cluster;
+        Await.until(
+                () -> "node 0 has left",
+                () -> !data.get(1, "/v1/cluster").path("members").toString().contains("node-0"));
+        configure(cluster, 1, "three");
+        data.admin(1, "DELETE", "/v1/revocations/" + generated.remove("revocation.pardoned"), "");
+        stop(cluster, 1);
+        stop(cluster, 2);
+        for (int node = 0; node < 3; node++) {
+            cluster.set(node + ":weir.cluster.seeds=127.0.0.1:" + cluster.clusterPort(node));
+            cluster.startAgain(node);
+            revoke(data, node, "only-" + node);
+            generated.put("token.only-" + node, token(data, node, "only-" + node));
+            expect(200, data.request(node, "/quota", "alice-key"));
+            stop(cluster, node);
+        }
+    }
+
+    private static JsonNode expect(int status, WireMessage response) {
+        assertThat(response.status()).as(response.body()).isEqualTo(status);
+        return json(response.body().startsWith("{") ? response.body() : "{}");
+    }
+
+    private static void stop(ProcessCluster cluster, int node) {
+        assertThat(cluster.node(node).terminate())
+                .as(cluster.node(node).output())
+                .isZero();
+    }
+
+    private void pack(Path folder) throws IOException {
+        Map<String, byte[]> files = new TreeMap<>();
+        files.put(
+                StoredData.GENERATED,
+                bytes(generated.entrySet().stream().map(entry -> entry + "\n").collect(Collectors.joining())));
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                String name = folder.relativize(file).toString();
+                if (name.matches("node-\\d/.*")) {
+                    files.put(name, Files.readAllBytes(file));
+                }
+            }
+        }
+        files.forEach((name, content) -> assertThat(new String(content, StandardCharsets.ISO_8859_1))
+                .as(name)
+                .doesNotContain(folder.toString(), System.getProperty("user.dir"), System.getProperty("java.home")));
+        Files.createDirectories(StoredData.archive(release).getParent());
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(StoredData.archive(release)))) {
+            for (Map.Entry<String, byte[]> file : files.entrySet()) {
+                ZipEntry entry = new ZipEntry(file.getKey());
+                entry.setTimeLocal(LocalDateTime.ofInstant(WRITTEN, ZoneOffset.UTC));
+                zip.putNextEntry(entry);
+                zip.write(file.getValue());
+            }
+        }
+    }
+}
