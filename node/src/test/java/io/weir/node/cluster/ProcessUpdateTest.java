@@ -2,7 +2,10 @@ package io.weir.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.support.RecordTexts;
 import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;
@@ -10,95 +13,103 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.hash.Sha256;
+import java.math.BigDecimal;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes are updated one after the other, under load and on their data directories. */
+/** Core and edge nodes are updated one after the other, under load and on their data directories. */
 @ExtendWith(ClusterSlot.class)
 class ProcessUpdateTest {
-    private static final int NODES = 3;
+    /** No period of a quota or budget ends during a test. */
+    private static final Instant MID_MONTH = Instant.parse("2026-06-10T10:00:00Z");
+
+    private static final int NODES = 4;
     private static final int SESSIONS = 12;
+    private static final List<String> CONSUMERS = List.of("configured", "stored");
+    private static final BigDecimal COST = new BigDecimal("0.25");
+    private static final String USAGE = "{\"usage\":{\"prompt_tokens\":50,\"completion_tokens\":100}}";
     private static final String CONFIGURATION =
             """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
-            upstreams: [{ name: app, endpoints: ["%s", "%s"], sticky: { key: "header:X-Session" } }]
+            upstreams:
+              - { name: app, endpoints: ["%s", "%s"], sticky: { key: "header:X-Session" } }
+              - { name: model, endpoints: ["%s"] }
+            consumers: [{ name: configured, api-keys: [{ sha256: "%s" }] }]
             policies:
+              - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
               - { name: once, rate-limit: { key: "header:X-Session", rate: 1/d, burst: 1 } }
-              - { name: month, rate-limit: { key: "header:X-Session", quota: { requests: 100, per: month } } }
+              - { name: month, rate-limit: { key: consumer, quota: { requests: 100, per: month } } }
+              - { name: monthly, budget: { key: consumer, amount: 50, per: month, prices: { m: { input: 1000, output: 2000 } } } }
+              - { name: prepaid, budget: { key: consumer, balance: 0 } }
             routes:
               - { name: change, match: { path: /change }, respond: { status: 200, body: "@CHANGE@" } }
               - { name: once, match: { path: /once }, policies: [once], respond: { status: 200 } }
-              - { name: quota, match: { path: /quota }, policies: [month], respond: { status: 200 } }
+              - { name: model, match: { path: /chat/completions }, policies: [keys, month, monthly, prepaid], to: model }
               - { name: app, match: { path: /app }, to: app }
+            """;
+    private static final String CONFIGURATION_OF_0_3_0 =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
+            policies: [{ name: month, rate-limit: { key: "header:X-Session", quota: { requests: 100, per: month } } }]
+            routes:
+              - { name: change, match: { path: /change }, respond: { status: 200, body: "@CHANGE@" } }
+              - { name: quota, match: { path: /quota }, policies: [month], respond: { status: 200 } }
             """;
 
     @Test
-    void aRollingUpdateLosesNoRequestSessionBucketOrChange(@TempDir Path folder) throws Exception {
+    void aRollingUpdateLosesNoRequestSessionCountOrMoney(@TempDir Path folder) throws Exception {
         String previous = PreviousRelease.last().classPath();
         try (TestBackend a = TestBackend.saying("a");
-                TestBackend b = TestBackend.saying("b")) {
-            String configuration = CONFIGURATION.formatted(a.address(), b.address());
-            try (ProcessCluster cluster = ProcessCluster.startRelease(folder, NODES, configuration, previous);
-                    RetryingClients clients = new RetryingClients(
-                            2,
-                            IntStream.range(0, NODES)
-                                    .mapToObj(cluster::dataPort)
-                                    .toList(),
-                            "/change")) {
+                TestBackend b = TestBackend.saying("b");
+                TestBackend model = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\n" + json(USAGE))) {
+            String configuration =
+                    CONFIGURATION.formatted(a.address(), b.address(), model.address(), keyHash("configured"));
+            try (ProcessCluster cluster = start(folder, NODES, configuration, previous);
+                    RetryingClients clients = clients(cluster, NODES)) {
                 List<String> sessions = endpoints(cluster, 0);
                 assertThat(sessions).contains("a", "b");
-                // In release 0.2.0, a grant that arrives too late takes the token, so each attempt has a key of its
-                // own.
+                // A request that finds no owner gets 429 as well, so each attempt has a key of its own.
                 AtomicInteger spent = new AtomicInteger();
                 Await.until(
                         () -> "the only token of a key",
                         () -> get(cluster, 0, "/once", spent.incrementAndGet()).status() == 200);
-                Await.until(
-                        () -> "a revocation",
-                        () -> cluster.post(
-                                                        0,
-                                                        "/v1/revocations",
-                                                        "{\"kind\":\"consumer\",\"value\":\"leaked\"}",
-                                                        cluster.token())
-                                                .statusCode()
-                                        / 100
-                                == 2);
+                revoke(cluster, 0, "leaked");
+                String keys = "{\"api-keys\":[{\"sha256\":\"" + keyHash("stored") + "\"}]}";
+                assertThat(cluster.send(0, "PUT", "/v1/consumers/stored", "application/json", keys)
+                                .statusCode())
+                        .isEqualTo(201);
+                topUp(cluster, 0, "first");
+                int requests = spend(cluster);
 
-                int counted = 0;
-                for (int node = 0; node < NODES; node++) {
+                for (int node : List.of(0, 3, 1, 2)) {
                     cluster.update(node);
-                    change(cluster, (node + 1) % NODES, configuration, "after " + node);
-                    assertThat(get(cluster, node, "/quota", 0).status())
-                            .as("the quota counts on")
-                            .isEqualTo(200);
-                    counted++;
+                    change(cluster, NODES, (node + 1) % NODES, configuration, "after " + node);
+                    topUp(cluster, node, "first");
+                    topUp(cluster, node, "after-" + node);
+                    requests += spend(cluster);
                     for (int asked = 0; asked < NODES; asked++) {
-                        int through = asked;
-                        Await.until(
-                                () -> "sessions " + sessions + " at node " + through,
-                                () -> endpoints(cluster, through).equals(sessions));
+                        awaitSessions(cluster, asked, sessions);
                         assertThat(get(cluster, asked, "/once", spent.get()).status())
                                 .isEqualTo(429);
-                        Supplier<String> list = () -> cluster.send(through, "GET", "/v1/sessions?upstream=app", "")
-                                .body();
-                        Await.until(
-                                () -> "all sessions in the list of node " + through + ": " + list.get(),
-                                () -> list.get().matches("(?s).*\"count\" ?: ?" + SESSIONS + "\\b.*"));
                     }
                     assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
                 }
-                assertThat(cluster.get(0, "/v1/limits?policy=month&key=s0"))
-                        .containsPattern("\"spent\" ?: ?" + counted + "\\b");
-                // Requests that find no owner get 429 as well.
+
+                awaitAccounts(cluster, requests, 10 * (1 + NODES));
                 Await.until(
                         () -> "an unused key is admitted",
                         () -> get(cluster, 0, "/once", spent.incrementAndGet()).status() == 200);
@@ -108,69 +119,130 @@ class ProcessUpdateTest {
         }
     }
 
+    /** The nodes of 0.4.0 that have run beside 0.3.0 are not restarted, so they still have their actors for that release. */
     @Test
-    void anEmptyNodeBecomesACoreNodeBesideTheOldRelease(@TempDir Path folder) throws Exception {
-        String configuration = CONFIGURATION.formatted("127.0.0.1:1", "127.0.0.1:2");
-        try (ProcessCluster cluster =
-                ProcessCluster.startRelease(folder, 2, configuration, PreviousRelease.V0_3_0.classPath())) {
-            cluster.node(1).terminate();
-            Files.move(folder.resolve("node-1"), folder.resolve("lost"));
-            cluster.install(1);
-            cluster.set("weir.cluster.cores=1");
+    void aClusterOf030RejectsThisReleaseAndIsUpdatedThrough040(@TempDir Path folder) throws Exception {
+        String between = PreviousRelease.V0_4_0.classPath();
+        try (ProcessCluster cluster = start(folder, 3, CONFIGURATION_OF_0_3_0, PreviousRelease.V0_3_0.classPath());
+                RetryingClients clients = clients(cluster, 3)) {
+            revoke(cluster, 0, "leaked");
+            assertThat(get(cluster, 1, "/quota", 0).status()).isEqualTo(200);
 
-            cluster.startAgain(1);
+            for (int node : List.of(2, 1)) {
+                cluster.node(node).terminate();
+                cluster.install(node);
+                cluster.startUnready(node);
+                assertThat(cluster.node(node).awaitEnd(180)).isEqualTo(1);
+                assertThat(cluster.node(node).output())
+                        .contains(
+                                "runs release 0.3.0 or older (expected 0.4.0 or newer); update all nodes to 0.4.0 first");
+                cluster.install(node, between);
+                cluster.startAgain(node);
+            }
+            cluster.update(0, between);
+            change(cluster, 3, 0, CONFIGURATION_OF_0_3_0, "in the log");
 
-            assertThat(cluster.get(1, "/v1/cluster"))
-                    .contains("node-0", "node-1")
-                    .doesNotContain("edge");
+            for (int node = 0; node < 3; node++) {
+                cluster.update(node);
+                change(cluster, 3, (node + 1) % 3, CONFIGURATION_OF_0_3_0, "after " + node);
+                assertThat(get(cluster, node, "/quota", 0).status()).isEqualTo(200);
+                assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
+            }
+            assertThat(read(cluster, "/v1/limits?policy=month&key=s0")
+                            .at("/quota/spent")
+                            .asInt())
+                    .isEqualTo(4);
+            assertThat(clients.lost()).isEmpty();
+            for (int node = 0; node < 3; node++) {
+                assertThat(cluster.node(node).output()).doesNotContain("Failed to deserialize");
+            }
         }
     }
 
-    @Test
-    void aCrashDuringTheMoveLosesNothingAndALatecomerAddsItsOwn(@TempDir Path folder) throws Exception {
-        String configuration = CONFIGURATION.formatted("127.0.0.1:1", "127.0.0.1:2");
-        try (ProcessCluster cluster =
-                ProcessCluster.startRelease(folder, NODES, configuration, PreviousRelease.V0_3_0.classPath())) {
-            revoke(cluster, 0, "early");
-            cluster.node(0).terminate();
-            cluster.node(1).terminate();
-            revoke(cluster, 2, "late");
-            Await.until(() -> "a count", () -> get(cluster, 2, "/quota", 0).status() == 200);
-            cluster.node(2).terminate();
-            IntStream.range(0, NODES).forEach(cluster::install);
+    /** The last node is an edge node. */
+    private static ProcessCluster start(Path folder, int size, String configuration, String classPath) {
+        String[] settings = Stream.concat(
+                        FakeTime.startingAt(MID_MONTH).stream(), Stream.of(size - 1 + ":weir.node.role=edge"))
+                .toArray(String[]::new);
+        return ProcessCluster.startRelease(folder, size, configuration, classPath, settings);
+    }
 
-            cluster.startUnready(0);
-            cluster.startUnready(1);
-            Await.until(
-                    () -> "the move begins",
-                    () -> (cluster.node(0).output() + cluster.node(1).output()).contains("is moved into the log"));
-            for (int node : List.of(0, 1)) {
-                cluster.node(node).kill();
-            }
-            cluster.startUnready(1);
-            cluster.startAgain(0);
-            cluster.awaitReady(1);
-            assertThat(cluster.get(1, "/v1/revocations")).contains("early").doesNotContain("late");
-            String moved = configuration.replace("@CHANGE@", "moved");
-            Await.until(() -> "a change", () -> cluster.tryPut(1, moved).statusCode() == 200);
+    private static RetryingClients clients(ProcessCluster cluster, int size) {
+        return new RetryingClients(
+                2, IntStream.range(0, size).mapToObj(cluster::dataPort).toList(), "/change");
+    }
 
-            cluster.startAgain(2);
-            Await.until(() -> "the latecomer's revocation", () -> cluster.get(0, "/v1/revocations")
-                    .contains("late"));
-            Await.until(() -> "the latecomer's count", () -> cluster.get(0, "/v1/limits?policy=month&key=s0")
-                    .matches("(?s).*\"spent\" ?: ?1\\b.*"));
-            assertThat(get(cluster, 2, "/change", 0).body()).isEqualTo("moved");
+    private static String keyHash(String consumer) {
+        return Sha256.hex((consumer + "-key").getBytes(StandardCharsets.UTF_8));
+    }
 
-            assertThat(cluster.delete(0, "/v1/cluster/cut-off/node-2").statusCode())
-                    .isEqualTo(409);
-            cluster.node(2).terminate();
-            Await.until(() -> "it is away", () -> cluster.get(0, "/v1/status").contains("weir delete node node-2"));
-            Await.until(
-                    () -> "it is deleted",
-                    () -> cluster.delete(0, "/v1/cluster/cut-off/node-2").statusCode() == 200);
-            Await.until(
-                    () -> "it is no voter", () -> !cluster.get(0, "/v1/cluster").contains("node-2"));
+    /** The last headers of a message, and its body. */
+    private static String json(String body) {
+        return "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+    }
+
+    /** Adds 10 to the balance of each consumer, unless the id has been used. */
+    private static void topUp(ProcessCluster cluster, int through, String id) {
+        for (String consumer : CONSUMERS) {
+            String body = "{\"key\":\"%s\",\"amount\":\"10\",\"id\":\"%s-%s\"}".formatted(consumer, consumer, id);
+            HttpResponse<String> response = cluster.post(through, "/v1/budgets/prepaid/top-ups", body, cluster.token());
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         }
+    }
+
+    /** Sends one request of each consumer to each node, and returns the number for one consumer. */
+    private static int spend(ProcessCluster cluster) {
+        for (int node = 0; node < NODES; node++) {
+            for (String consumer : CONSUMERS) {
+                try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
+                    WireMessage response = client.send(
+                                    "POST /chat/completions HTTP/1.1\r\nHost: a\r\nX-Key: " + consumer + "-key\r\n"
+                                            + json("{\"model\":\"m\",\"max_tokens\":100,\"messages\":[]}"))
+                            .answer();
+                    assertThat(response.status())
+                            .as("%s at node %d: %s", consumer, node, response.body())
+                            .isEqualTo(200);
+                }
+            }
+        }
+        return NODES;
+    }
+
+    /** The nodes settle and return their credit some seconds after the last request. Credit that was lost would stay reserved. */
+    private static void awaitAccounts(ProcessCluster cluster, int requests, int added) {
+        BigDecimal cost = COST.multiply(BigDecimal.valueOf(requests));
+        List<String> expected = List.of(
+                requests + " requests",
+                "spent " + cost + ", left " + BigDecimal.valueOf(50).subtract(cost),
+                "spent " + cost + ", left " + BigDecimal.valueOf(added).subtract(cost));
+        for (String consumer : CONSUMERS) {
+            Supplier<List<String>> account = () -> List.of(
+                    read(cluster, "/v1/limits?policy=month&key=" + consumer).at("/quota/spent") + " requests",
+                    budget(cluster, "monthly", consumer),
+                    budget(cluster, "prepaid", consumer));
+            Await.until(() -> consumer + " has " + expected + ", not " + account.get(), () -> account.get()
+                    .equals(expected));
+        }
+    }
+
+    private static String budget(ProcessCluster cluster, String policy, String consumer) {
+        JsonNode budget = read(cluster, "/v1/budgets?policy=" + policy + "&key=" + consumer)
+                .at("/budgets/0");
+        return "spent " + budget.path("spent").asText() + ", left "
+                + budget.path("left").asText();
+    }
+
+    private static JsonNode read(ProcessCluster cluster, String path) {
+        return RecordTexts.decode(cluster.get(0, path), JsonNode.class);
+    }
+
+    private static void awaitSessions(ProcessCluster cluster, int node, List<String> sessions) {
+        Await.until(() -> "sessions " + sessions + " at node " + node, () -> endpoints(cluster, node)
+                .equals(sessions));
+        Supplier<String> list =
+                () -> cluster.send(node, "GET", "/v1/sessions?upstream=app", "").body();
+        Await.until(() -> "all sessions in the list of node " + node + ": " + list.get(), () -> list.get()
+                .matches("(?s).*\"count\" ?: ?" + SESSIONS + "\\b.*"));
     }
 
     private static void revoke(ProcessCluster cluster, int through, String consumer) {
@@ -182,13 +254,13 @@ class ProcessUpdateTest {
                         == 200);
     }
 
-    private static void change(ProcessCluster cluster, int through, String configuration, String text) {
+    private static void change(ProcessCluster cluster, int size, int through, String configuration, String text) {
         Await.until(
                 () -> "the change " + text,
                 () -> cluster.tryPut(through, configuration.replace("@CHANGE@", text))
                                 .statusCode()
                         == 200);
-        Await.until(() -> "all have " + text, () -> IntStream.range(0, NODES)
+        Await.until(() -> "all have " + text, () -> IntStream.range(0, size)
                 .allMatch(node -> get(cluster, node, "/change", 0).body().equals(text)));
     }
 
