@@ -1,11 +1,13 @@
 package io.weir.node.cluster;
 
+import com.typesafe.config.Config;
 import io.weir.node.log.Change;
 import io.weir.node.log.FileDisk;
 import io.weir.node.log.LogServer;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Loop;
 import io.weir.node.log.Peer;
+import io.weir.node.log.Retention;
 import io.weir.node.log.TableFiles;
 import io.weir.node.support.Daemons;
 import java.io.IOException;
@@ -35,7 +37,6 @@ import org.slf4j.LoggerFactory;
 /** Runs the {@link LogServer} of a core node on a thread of its own, and tells {@link Members} who the voters are. Thread-safe. */
 public final class CoreLog implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(CoreLog.class);
-    private static final int SNAPSHOT_EVERY = 1024;
     private static final long LOOK_UP_MILLIS = 1_000;
     private static final ExtensionId<CoreLog> ID = new ExtensionId<>() {
         @Override
@@ -77,7 +78,7 @@ public final class CoreLog implements Extension {
         loop.execute(() -> {
             try {
                 LogServer opened = new LogServer(
-                        new Host(name, seeds, log), loop, log.network, disk, new SecureRandom(), SNAPSHOT_EVERY);
+                        new Host(name, seeds, log), loop, log.network, disk, new SecureRandom(), retention());
                 log.setServer(frame -> loop.execute(() -> opened.receive(frame)), opened::tables);
                 opened.start();
                 server.complete(opened);
@@ -91,6 +92,11 @@ public final class CoreLog implements Extension {
         system.getWhenTerminated().thenRun(thread::shutdown);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return server.copy();
+    }
+
+    private Retention retention() {
+        Config settings = system.settings().config().getConfig("pekko.cluster.distributed-data.weir");
+        return new Retention(settings.getInt("snapshot-every"), Math.toIntExact(settings.getBytes("log-tail")));
     }
 
     private CompletionStage<Done> leave() {

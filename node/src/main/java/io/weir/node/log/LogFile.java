@@ -254,6 +254,7 @@ final class LogFile implements RaftStore {
         LogState state = LogState.restore(
                 identity.history(),
                 tables(),
+                0,
                 snapshot.stream().map(RaftWire.Chunk::piece).toList(),
                 snapshotIndex());
         for (RaftWire.Entry entry : entries.values()) {

@@ -88,10 +88,9 @@ public final class LogServer {
     /**
      * Reads the disk. Blocks.
      *
-     * @param snapshotEvery the number of entries between two snapshots
      * @throws IOException with the remedy, if the file is damaged
      */
-    public LogServer(Host host, Loop loop, Network network, LogDisk disk, Random random, int snapshotEvery)
+    public LogServer(Host host, Loop loop, Network network, LogDisk disk, Random random, Retention retention)
             throws IOException {
         this.host = host;
         this.loop = loop;
@@ -100,7 +99,7 @@ public final class LogServer {
         tableDisk = disk.tables();
         download = new Download(tableDisk, loop, network, true, () -> {});
         store = new LogStore(
-                host.name(), disk, random, file -> new Voter(file, loop, random, snapshotEvery, new Effects()));
+                host.name(), disk, random, file -> new Voter(file, loop, random, retention, new Effects()));
     }
 
     public void start() {

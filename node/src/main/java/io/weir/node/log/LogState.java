@@ -28,9 +28,9 @@ final class LogState {
     private static final int PIECE_BYTES = 512 * 1024;
     private static final int SLICES_OF_A_PIECE = 8;
     private static final int MAX_SESSIONS = 4096;
-    private static final int TAIL_BYTES = 2 << 20;
 
     private final History history;
+    private final int maxTailBytes;
     private final Entries entries = new Entries();
     private final Tables tables;
     /** In the order of their last use. */
@@ -82,8 +82,9 @@ final class LogState {
         }
     }
 
-    LogState(History history, TableDisk disk) {
+    LogState(History history, TableDisk disk, int maxTailBytes) {
         this.history = history;
+        this.maxTailBytes = maxTailBytes;
         tables = new Tables(history, disk, null);
     }
 
@@ -104,8 +105,8 @@ final class LogState {
     }
 
     /** @param at the index of the snapshot */
-    static LogState restore(History history, TableDisk disk, List<Piece> pieces, long at) {
-        LogState state = new LogState(history, disk);
+    static LogState restore(History history, TableDisk disk, int maxTailBytes, List<Piece> pieces, long at) {
+        LogState state = new LogState(history, disk, maxTailBytes);
         Map<String, Position> bases = new HashMap<>();
         List<Tables.Slice> slices = new ArrayList<>();
         for (Piece piece : pieces) {
@@ -245,7 +246,7 @@ final class LogState {
     private void keep(Frame.Update update) {
         tail.add(update);
         tailBytes += bytes(update);
-        while (tailBytes > TAIL_BYTES && tail.size() > 1) {
+        while (tailBytes > maxTailBytes && tail.size() > 1) {
             tailBytes -= bytes(tail.remove());
         }
     }

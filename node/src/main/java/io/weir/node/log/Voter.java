@@ -53,6 +53,7 @@ final class Voter {
     private final RaftGuards guards;
     private final TableMerger merger;
     private final int snapshotEvery;
+    private final int tailBytes;
     /** The sessions whose batch this leader has appended and not applied yet. */
     private final Map<Long, Long> underWay = new HashMap<>();
 
@@ -81,13 +82,13 @@ final class Voter {
         void failed(String reason);
     }
 
-    /** @param snapshotEvery the number of entries between two snapshots */
-    Voter(LogFile file, Loop loop, Random random, int snapshotEvery, Effects effects) {
+    Voter(LogFile file, Loop loop, Random random, Retention retention, Effects effects) {
         this.file = file;
         this.loop = loop;
         this.effects = effects;
-        this.snapshotEvery = snapshotEvery;
-        state = new LogState(file.identity().history(), file.tables());
+        snapshotEvery = retention.snapshotEvery();
+        tailBytes = retention.tailBytes();
+        state = new LogState(file.identity().history(), file.tables(), tailBytes);
         merger = new TableMerger(file.tables(), loop);
         Ports ports = new Ports();
         node = RaftNode.newBuilder()
@@ -380,7 +381,7 @@ final class Voter {
         public void installSnapshot(long index, List<Object> chunks) {
             List<LogState.Piece> pieces =
                     chunks.stream().map(LogState.Piece.class::cast).toList();
-            state = guarded(() -> LogState.restore(file.identity().history(), file.tables(), pieces, index));
+            state = guarded(() -> LogState.restore(file.identity().history(), file.tables(), tailBytes, pieces, index));
             advanced(index);
             retainAfter(index);
         }

@@ -10,10 +10,12 @@ import org.junit.jupiter.api.Test;
 
 class LogStateTest {
     private static final History HISTORY = new History("cluster", 0);
+    private static final int TAIL_BYTES = 2 << 20;
     private static final String LARGE = "x".repeat(2 * LogState.PART_BYTES);
 
     private final TableDisk disk = new MemoryDisk(new Random(1)).tables;
-    private LogState state = LogState.restore(HISTORY, disk, LogState.founding(List.of(Change.put("s", "a", "1"))), 1);
+    private LogState state =
+            LogState.restore(HISTORY, disk, TAIL_BYTES, LogState.founding(List.of(Change.put("s", "a", "1"))), 1);
     private long index = 1;
 
     @Test
@@ -44,7 +46,7 @@ class LogStateTest {
         List<LogState.Part> second =
                 parts(2, new Command(List.of(Change.put("s", "a", "1")), List.of(Change.put("s", "a", "2"))));
         Optional<Frame.Done> done = apply(second);
-        state = LogState.restore(HISTORY, disk, state.snapshot(), index);
+        state = LogState.restore(HISTORY, disk, TAIL_BYTES, state.snapshot(), index);
 
         assertThat(apply(second))
                 .get()
@@ -63,7 +65,7 @@ class LogStateTest {
         assertThat(apply(rest)).isEmpty();
 
         apply(parts.subList(0, 1));
-        state = LogState.restore(HISTORY, disk, state.snapshot(), index);
+        state = LogState.restore(HISTORY, disk, TAIL_BYTES, state.snapshot(), index);
 
         assertThat(apply(rest)).isPresent();
         assertThat(texts()).isEqualTo(Map.of("a", LARGE));
@@ -95,7 +97,7 @@ class LogStateTest {
 
         assertThat(state.since(first, "").orElseThrow().from()).isEqualTo(Frame.Update.WHOLE);
         assertThat(state.snapshot()).hasSizeGreaterThan(3);
-        LogState restored = LogState.restore(HISTORY, disk, state.snapshot(), index);
+        LogState restored = LogState.restore(HISTORY, disk, TAIL_BYTES, state.snapshot(), index);
         assertThat(restored.position()).isEqualTo(state.position());
         assertThat(restored.all()).containsExactlyInAnyOrderElementsOf(state.all());
     }

@@ -160,7 +160,8 @@ final class Machine {
         void openLog() {
             core = true;
             try {
-                server = new LogServer(this, serverLoop, this, disk, world.random, world.snapshotEvery);
+                server = new LogServer(
+                        this, serverLoop, this, disk, world.random, new Retention(world.snapshotEvery, 2 << 20));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
