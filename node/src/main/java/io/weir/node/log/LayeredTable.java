@@ -100,6 +100,10 @@ final class LayeredTable implements Table {
         open().put(key, value);
     }
 
+    boolean isArchive() {
+        return Table.isArchive(base.table());
+    }
+
     Layer open() {
         return layers.get(0);
     }

@@ -141,7 +141,7 @@ public final class LogClient {
         return tables.tables().table(name);
     }
 
-    /** Rises after each change of a followed table. */
+    /** Rises after each change of a followed table that is no {@link Table#ARCHIVE}. */
     public long tableVersion() {
         return tableVersion.get();
     }
@@ -387,7 +387,7 @@ public final class LogClient {
             syncIfDue();
             return;
         }
-        if (whole || !update.rows().isEmpty()) {
+        if (whole || update.rows().stream().anyMatch(rows -> !Table.isArchive(rows.table()))) {
             tableVersion.incrementAndGet();
         }
         apply(whole ? replacing(update.changes()) : update.changes());

@@ -7,6 +7,9 @@ import java.util.List;
  * those whose names start with {@link Change#UNFOLLOWED}. Thread-safe; reads take no lock.
  */
 public interface Table {
+    /** Tables with this prefix have rows that are written once and seldom read, and so gain nothing from staying in the heap. */
+    String ARCHIVE = "archive-";
+
     Table EMPTY = new Table() {
         @Override
         public byte[] get(byte[] key) {
@@ -24,6 +27,10 @@ public interface Table {
 
     /** The rows from this key on; fewer than the limit only at the end. Takes milliseconds. */
     List<Row> scan(byte[] from, int limit);
+
+    static boolean isArchive(String name) {
+        return name.startsWith(ARCHIVE);
+    }
 
     /** The name of an unfollowed table that is not needed after that time, in seconds since 1970. */
     static String expiring(String kind, long epochSecond) {

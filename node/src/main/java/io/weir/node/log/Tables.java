@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * values, so any base between that position and the snapshot gives the same rows. One thread changes it; any may read it.
  */
 public final class Tables {
+    /** The layer of an {@link Table#ARCHIVE} is closed at this fraction of {@link TableDisk#memoryBytes}. */
+    private static final int ARCHIVE_DIVISOR = 32;
+
     private final History history;
     private final TableDisk disk;
     private final @Nullable Tables below;
@@ -146,6 +149,9 @@ public final class Tables {
     void advance(long next) {
         long open = 0;
         for (LayeredTable table : all()) {
+            if (table.isArchive() && table.open().bytes() > disk.memoryBytes() / ARCHIVE_DIVISOR) {
+                table.close(next);
+            }
             open += table.open().bytes();
         }
         if (open > disk.memoryBytes()) {
@@ -164,7 +170,26 @@ public final class Tables {
         return closed().mapToLong(Layer::bytes).sum();
     }
 
-    Stream<Layer> closed() {
+    /**
+     * Whether the layers that were closed after the last snapshot justify an early one. A snapshot writes the whole state, so the small
+     * layers of archives wait for the next regular one, unless they are many.
+     */
+    boolean needsSnapshot(long lastSnapshot) {
+        long archived = 0;
+        for (LayeredTable table : all()) {
+            for (Layer layer : table.layers()) {
+                if (layer.end() > lastSnapshot) {
+                    if (!table.isArchive()) {
+                        return true;
+                    }
+                    archived += layer.bytes();
+                }
+            }
+        }
+        return archived > disk.memoryBytes() / 2;
+    }
+
+    private Stream<Layer> closed() {
         return all().stream().flatMap(table -> table.layers().stream()).filter(layer -> layer.end() != 0);
     }
 

@@ -185,7 +185,7 @@ final class Voter {
     /** A closed layer leaves the heap in two steps: a snapshot, then the merge. */
     private void tidy() {
         tidying = false;
-        if (state.tables().closed().anyMatch(layer -> layer.end() > file.snapshotIndex()) && isFarFromSnapshots()) {
+        if (state.tables().needsSnapshot(file.snapshotIndex()) && isFarFromSnapshots()) {
             inline = true;
             try {
                 node.takeSnapshot();

@@ -147,6 +147,22 @@ class LogStateTest {
         assertThat(done.rejected()).containsExactly(0, 1, 2, 3);
     }
 
+    @Test
+    void anArchiveClosesSmallLayersAndAsksForASnapshotOnlyWhenTheyAreMany() {
+        byte[] value = new byte[disk.memoryBytes() / 5];
+        apply(parts(1, Command.of(Rows.of("rows", Rows.Op.PUT, List.of(new Row(new byte[] {1}, value))))));
+        assertThat(state.tables().backlog()).isZero();
+
+        for (byte key = 1; key <= 3; key++) {
+            assertThat(state.tables().needsSnapshot(1)).isFalse();
+            Row row = new Row(new byte[] {key}, value);
+            apply(parts(1 + key, Command.of(Rows.of(Table.ARCHIVE + "rows", Rows.Op.PUT, List.of(row)))));
+            assertThat(state.tables().backlog()).isGreaterThan((long) key * value.length);
+        }
+        assertThat(state.tables().needsSnapshot(1)).isTrue();
+        assertThat(state.tables().needsSnapshot(index)).isFalse();
+    }
+
     static Command put(String set, String id, String text) {
         return Command.of(set, Map.of(id, text));
     }
