@@ -11,7 +11,7 @@ public interface AuditLog {
     CompletionStage<Receipt> append(Event event);
 
     /**
-     * The in-memory entries of all nodes. They are decoded as the stream is read.
+     * The replicated entries of all nodes. They are loaded as the stream is read.
      *
      * @param after an entry id or its time prefix, e.g. {@code 2027-01-31T00:00:00.000Z}
      */

@@ -1,7 +1,6 @@
 package io.weir.node.audit;
 
 import io.weir.node.admin.AuditLog;
-import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.IOException;
@@ -14,16 +13,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,11 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
 
-/** Replicates a bounded number of entries from all nodes. This node's entries are retained longer in its journal. Thread-safe. */
+/** Writes entries to this node's journal and to the {@link AuditStore} of all nodes. The journal retains them longer. Thread-safe. */
 public final class ClusterAudit implements AuditLog {
-    /** Total entries held on each node, of 0.4 to 2 KB. */
-    static final int MAX_ENTRIES = 10_000;
-
     private static final long ROTATE_BYTES = 10L * 1024 * 1024;
     private static final int KEEP = 20;
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -53,16 +45,14 @@ public final class ClusterAudit implements AuditLog {
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
     private static final long LINGER_MILLIS = 10;
-    private static final int SHARE_OF_REFUSALS = 5;
 
     private final String node;
-    private final ActorSystem<?> system;
     private final AuditJournal journal;
     private final ExecutionContextExecutor blocking;
     private final Scheduler scheduler;
     private final Duration retryAfter;
     private final Semaphore writing = new Semaphore(1, true);
-    private final ConcurrentSkipListMap<String, Held> held = new ConcurrentSkipListMap<>();
+    private final AuditStore store;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -79,13 +69,13 @@ public final class ClusterAudit implements AuditLog {
 
     ClusterAudit(ActorSystem<?> system, String node, AuditJournal journal, Duration retryAfter) {
         this.node = node;
-        this.system = system;
         this.scheduler = system.scheduler();
         this.retryAfter = retryAfter;
         this.journal = journal;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.lingering = CompletableFuture.delayedExecutor(LINGER_MILLIS, TimeUnit.MILLISECONDS, blocking);
-        this.entries = SharedEntries.start(system, "audit", this::changed);
+        this.store = new AuditStore(system);
+        this.entries = SharedEntries.start(system, AuditRows.SET, store::changed);
     }
 
     /**
@@ -99,30 +89,6 @@ public final class ClusterAudit implements AuditLog {
                 nodeName,
                 AuditJournal.open(dataDir.resolve("audit/audit.jsonl"), ROTATE_BYTES, KEEP, FileChannel::write),
                 RETRY);
-    }
-
-    private void changed(Map<String, String> texts) {
-        texts.forEach((id, text) -> {
-            if (text.isEmpty()) {
-                held.remove(id);
-            } else {
-                AuditLine.read(text)
-                        .ifPresentOrElse(
-                                entry -> held.put(id, Held.of(entry, text)),
-                                () -> LOG.error("The audit entry {} has been modified and is ignored", id));
-            }
-        });
-        forgetOldest();
-    }
-
-    private void forgetOldest() {
-        if (held.size() > MAX_ENTRIES + MAX_ENTRIES / 10) {
-            Set<String> gone = toEvict(held, MAX_ENTRIES);
-            gone.forEach(held::remove);
-            if (Members.of(system).isCore()) {
-                entries.forget(gone);
-            }
-        }
     }
 
     @Override
@@ -246,69 +212,16 @@ public final class ClusterAudit implements AuditLog {
 
     @Override
     public Stream<Entry> oldestFirst(String after) {
-        return decoded(held.tailMap(after, false));
+        return store.entries(ids -> ids.tailSet(after, false));
     }
 
     @Override
     public Stream<Entry> newestFirst(String after, String before) {
         if (before.isEmpty()) {
-            return decoded(held.tailMap(after, false).descendingMap());
+            return store.entries(ids -> ids.tailSet(after, false).descendingSet());
         }
         return before.compareTo(after) <= 0
                 ? Stream.empty()
-                : decoded(held.subMap(after, false, before, false).descendingMap());
-    }
-
-    private static Stream<Entry> decoded(Map<String, Held> entries) {
-        return entries.values().stream().flatMap(entry -> AuditLine.read(entry.line()).stream());
-    }
-
-    /**
-     * Selects entries to evict, oldest first. Rejected requests go first when they exceed their share, so that
-     * unprivileged clients cannot flush out real changes by failing often. Changes of consumers are next, beyond half of the entries. All nodes hold the same entries and so
-     * evict the same ones.
-     *
-     * @param max number of entries to retain
-     */
-    static Set<String> toEvict(SortedMap<String, Held> held, int max) {
-        Set<String> gone = new LinkedHashSet<>();
-        int over = Math.max(0, held.size() - max);
-        List<String> refusals = ids(held, Kind.REFUSAL);
-        refusals.stream()
-                .limit(Math.min(over, Math.max(0, refusals.size() - max / SHARE_OF_REFUSALS)))
-                .forEach(gone::add);
-        List<String> ofConsumers = ids(held, Kind.CONSUMER);
-        ofConsumers.stream()
-                .limit(Math.min(over - gone.size(), Math.max(0, ofConsumers.size() - max / 2)))
-                .forEach(gone::add);
-        held.keySet().stream()
-                .filter(id -> !gone.contains(id))
-                .limit(over - gone.size())
-                .toList()
-                .forEach(gone::add);
-        return gone;
-    }
-
-    private static List<String> ids(SortedMap<String, Held> held, Kind kind) {
-        return held.entrySet().stream()
-                .filter(entry -> entry.getValue().kind() == kind)
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    enum Kind {
-        REFUSAL,
-        CONSUMER,
-        OTHER
-    }
-
-    /** The replicated log holds the line anyway. A parsed copy would more than double the memory. */
-    record Held(String line, Kind kind) {
-        static Held of(Entry entry, String line) {
-            if (entry.outcome() == 401 || entry.outcome() == 403) {
-                return new Held(line, Kind.REFUSAL);
-            }
-            return new Held(line, entry.resource().startsWith("/v1/consumers") ? Kind.CONSUMER : Kind.OTHER);
-        }
+                : store.entries(ids -> ids.subSet(after, false, before, false).descendingSet());
     }
 }

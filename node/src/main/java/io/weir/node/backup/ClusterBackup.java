@@ -12,6 +12,7 @@ import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.audit.AuditRows;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cluster.ClusterLog;
@@ -78,7 +79,11 @@ public final class ClusterBackup implements BackupService {
 
     @Override
     public CompletionStage<Map<String, Map<String, String>>> read() {
-        return log.readAll().thenApplyAsync(this::saved, blocking);
+        return readAll().thenApplyAsync(this::saved, blocking);
+    }
+
+    private CompletionStage<Map<String, Map<String, String>>> readAll() {
+        return log.readAll().thenApplyAsync(sets -> AuditRows.addTo(sets, log.table(AuditRows.TABLE)), blocking);
     }
 
     private Map<String, Map<String, String>> saved(Map<String, Map<String, String>> live) {
@@ -110,7 +115,7 @@ public final class ClusterBackup implements BackupService {
     @Override
     public CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
-        return log.readAll()
+        return readAll()
                 .thenCombineAsync(
                         log.tableNames(),
                         (live, names) -> new Restore(live, backup, caller, dryRun).emptying(names, backup),

@@ -1,6 +1,7 @@
 package io.weir.node.backup;
 
 import io.weir.node.admin.AdminException;
+import io.weir.node.audit.AuditRows;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.events.Outbox;
@@ -35,7 +36,7 @@ final class TableBackup {
     /** The table of consumers is always among them, so that a restore deletes those that came later.  */
     CompletionStage<List<String>> names() {
         return log.tableNames().thenApply(names -> Stream.concat(Stream.of(StoredConsumers.TABLE), names.stream())
-                .filter(name -> !name.startsWith(Outbox.PREFIX))
+                .filter(name -> !name.startsWith(Outbox.PREFIX) && !name.equals(AuditRows.TABLE))
                 .distinct()
                 .toList());
     }
@@ -58,16 +59,20 @@ final class TableBackup {
             return (dryRun ? CompletableFuture.completedFuture(null) : write(Command.of(highest)))
                     .thenApply(done -> RestoreReport.Rows.NONE);
         }
-        if (PolicyTables.isTable(page.table())) {
-            List<Command> commands = dryRun
-                    ? List.of()
-                    : PolicyTables.restore(page.table(), Row.unpack(page.packed()), System.currentTimeMillis());
+        if (PolicyTables.isTable(page.table()) || page.table().equals(AuditRows.TABLE)) {
+            List<Command> commands = dryRun ? List.of() : additions(page.table(), Row.unpack(page.packed()));
             return CompletableFuture.allOf(commands.stream()
                             .map(command -> propose(command).toCompletableFuture())
                             .toArray(CompletableFuture<?>[]::new))
                     .thenApply(done -> RestoreReport.Rows.NONE);
         }
         return replace(page, page.from(), dryRun, RestoreReport.Rows.NONE);
+    }
+
+    private static List<Command> additions(String table, List<Row> rows) {
+        return table.equals(AuditRows.TABLE)
+                ? AuditRows.restore(rows)
+                : PolicyTables.restore(table, rows, System.currentTimeMillis());
     }
 
     private CompletionStage<RestoreReport.Rows> replace(

@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.audit.AuditRows;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.events.ConsumerWatch;
 import io.weir.node.log.Change;
@@ -54,6 +55,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
                             || QuotaRows.isTable(table)
                             || DailyUsage.isTable(table)
                             || table.equals(ConsumerWatch.EXPIRIES)
+                            || table.equals(AuditRows.TABLE)
                             || PolicyTables.isTable(table))
                     && Rows.isName(table)
                     && Row.unpack(packed).stream()

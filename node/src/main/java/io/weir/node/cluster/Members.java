@@ -56,6 +56,9 @@ public final class Members {
     /** The member takes part in the replicated log. Those of release 0.3.0 do not. */
     public static final String LOG_ROLE = "log";
 
+    /** The member lists the audit entries that are in a table of the log. Those of release 0.4.0 do not. */
+    public static final String AUDIT_TABLE_ROLE = "audit-table";
+
     /** The member has {@code weir.kubernetes.enabled}. */
     public static final String KUBERNETES_ROLE = "kubernetes";
 

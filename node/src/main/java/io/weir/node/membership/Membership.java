@@ -69,7 +69,8 @@ public final class Membership {
 
     /** The roles that show other nodes which messages this one reads. */
     public static final List<String> CAPABILITIES = Stream.concat(
-                    ReleaseGuard.ROLES.stream(), Stream.of(Members.REFRESH_ROLE, Members.LOG_ROLE))
+                    ReleaseGuard.ROLES.stream(),
+                    Stream.of(Members.REFRESH_ROLE, Members.LOG_ROLE, Members.AUDIT_TABLE_ROLE))
             .toList();
 
     private final ActorSystem<Void> system;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ final class EvictionTest {
         "++++++++, ++++++++, there is room",
     })
     void whatIsLeft(String held, String left, String reason) {
-        SortedMap<String, Entry> entries = entries(held);
+        NavigableMap<String, Entry> entries = entries(held);
         entries.keySet().removeAll(toEvict(entries, 10));
         StringBuilder kinds = new StringBuilder();
         entries.values().forEach(entry -> kinds.append(entry.outcome() == 200 ? '+' : '-'));
@@ -31,7 +31,7 @@ final class EvictionTest {
 
     @Test
     void nobodyDrivesOutWhatWasDoneByFailingOften() {
-        SortedMap<String, Entry> entries = entries("+".repeat(60));
+        NavigableMap<String, Entry> entries = entries("+".repeat(60));
         for (int i = 0; i < 1_000; i++) {
             Entry failed = entry(1_000 + i, i % 2 == 0 ? 401 : 403);
             entries.put(failed.id(), failed);
@@ -43,14 +43,14 @@ final class EvictionTest {
         assertThat(entries.lastKey()).as("the latest are there").isEqualTo("1999");
     }
 
-    private static Set<String> toEvict(SortedMap<String, Entry> entries, int max) {
-        SortedMap<String, ClusterAudit.Held> held = new TreeMap<>();
-        entries.forEach((id, entry) -> held.put(id, ClusterAudit.Held.of(entry, "")));
-        return ClusterAudit.toEvict(held, max);
+    private static Set<String> toEvict(NavigableMap<String, Entry> entries, int max) {
+        NavigableMap<String, AuditRows.Kind> held = new TreeMap<>();
+        entries.forEach((id, entry) -> held.put(id, AuditRows.Kind.of(entry)));
+        return AuditStore.toEvict(held, max);
     }
 
-    private static SortedMap<String, Entry> entries(String kinds) {
-        SortedMap<String, Entry> entries = new TreeMap<>();
+    private static NavigableMap<String, Entry> entries(String kinds) {
+        NavigableMap<String, Entry> entries = new TreeMap<>();
         for (int i = 0; i < kinds.length(); i++) {
             Entry entry = entry(100 + i, kinds.charAt(i) == '+' ? 200 : 401);
             entries.put(entry.id(), entry);
