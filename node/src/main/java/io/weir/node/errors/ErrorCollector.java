@@ -136,12 +136,13 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
     }
 
     /** Open addressing, so that a look-up needs no key object. */
-    private static final class Table {
+    private final class Table {
         private final @Nullable Cell[] cells = new Cell[2 * MAX_CELLS];
         private final Allowance sampling = new Allowance(20, 200);
         private final Cell overflow;
         private int size;
         private long sinceNanos;
+        private long sinceRevision;
 
         Table(boolean byClient) {
             overflow = new Cell(new ErrorGroup.Key(
@@ -149,7 +150,10 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
         }
 
         Cell cell(ExchangeRecord exchange, String type, int status, String cause) {
-            if (size == MAX_CELLS && exchange.endNanos - sinceNanos > CLEAR_NANOS) {
+            // After a change, cells may belong to routes that are gone.
+            if (size > 0
+                    && exchange.endNanos - sinceNanos > CLEAR_NANOS
+                    && (size == MAX_CELLS || revision.getAsLong() != sinceRevision)) {
                 Arrays.fill(cells, null);
                 size = 0;
             }
@@ -178,6 +182,7 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
             }
             if (size++ == 0) {
                 sinceNanos = exchange.endNanos;
+                sinceRevision = revision.getAsLong();
             }
             Cell added = new Cell(
                     new ErrorGroup.Key(type, status, route, upstream, endpoint, cause, overflow.key.byClient()));

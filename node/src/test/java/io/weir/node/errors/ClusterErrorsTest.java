@@ -269,6 +269,25 @@ class ClusterErrorsTest {
     }
 
     @Test
+    void aLoopDropsItsCellsSomeSecondsAfterAChangeOfTheConfiguration() {
+        Queue<ErrorCollector.Cell> created = new ArrayDeque<>();
+        ErrorCollector loop = new ErrorCollector("a", InstantSource.system(), revision::get, created::add);
+        ExchangeRecord failed = TestUsage.request("orders", "acme", 502, 1);
+        loop.accept(failed);
+        failed.endNanos += Duration.ofMinutes(1).toNanos();
+        loop.accept(failed);
+        assertThat(created).hasSize(1);
+
+        revision.incrementAndGet();
+        loop.accept(failed);
+        assertThat(created).hasSize(2);
+
+        revision.incrementAndGet();
+        loop.accept(failed);
+        assertThat(created).as("too soon after the last time").hasSize(2);
+    }
+
+    @Test
     void repeatedErrorsAllocateNothing() {
         Queue<ErrorCollector.Cell> changed = new ArrayDeque<>();
         ErrorCollector loop = new ErrorCollector("a", InstantSource.system(), revision::get, changed::add);
