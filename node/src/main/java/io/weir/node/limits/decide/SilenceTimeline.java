@@ -1,9 +1,11 @@
 package io.weir.node.limits.decide;
 
+import com.github.benmanes.caffeine.cache.Interner;
 import io.weir.node.limits.decide.BucketKey.StandingShares;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The history of silent members since the owner began serving. Lets buckets, even unused ones, be settled lazily. A
@@ -29,7 +31,32 @@ final class SilenceTimeline {
     record Silent(String member, Collection<String> members, long gainsFromNanos) {}
 
     /** The members that were silent from this time until the next segment. */
-    record Segment(long fromNanos, List<Silent> silent) {}
+    record Segment(long fromNanos, List<Silent> silent) {
+        /** Views are compared by identity, because they may have hundreds of members. The partitions of a node share them. */
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean equals(Object other) {
+            return other instanceof Segment that
+                    && fromNanos == that.fromNanos
+                    && silent.size() == that.silent.size()
+                    && IntStream.range(0, silent.size())
+                            .allMatch(i -> silent.get(i).members()
+                                    == that.silent.get(i).members())
+                    && silent.equals(that.silent);
+        }
+
+        @Override
+        public int hashCode() {
+            int hash = Long.hashCode(fromNanos);
+            for (Silent one : silent) {
+                hash = 31 * hash + System.identityHashCode(one.members()) + Long.hashCode(one.gainsFromNanos());
+            }
+            return hash;
+        }
+    }
+
+    /** A pause of a node adds the same segments to the timelines of all its partitions, which are up to 1,024. */
+    private static final Interner<Segment> SEGMENTS = Interner.newWeakInterner();
 
     /** Long enough for any share to have filled. */
     static final long LONG_AGO = Long.MAX_VALUE / 4;
@@ -104,7 +131,7 @@ final class SilenceTimeline {
             return;
         }
         long from = last.fromNanos() - fromNanos > 0 ? last.fromNanos() : fromNanos;
-        segments.add(new Segment(from, List.copyOf(silent)));
+        segments.add(SEGMENTS.intern(new Segment(from, List.copyOf(silent))));
     }
 
     boolean hasSilentMembers() {
