@@ -2,6 +2,7 @@ package io.weir.node.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.state.RecentRequests;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
@@ -35,6 +36,11 @@ final class Churn implements AutoCloseable {
     private static final int RECENT_STREAMS = 50;
     private static final int FIRST_STREAMS = 4;
     private static final int REVISIONS_PER_CERTIFICATE = 10;
+
+    /** A node remembers this many removed routes, and this many groups of failures. */
+    private static final int FORMER_ROUTES = 1_000;
+
+    private static final int ERROR_GROUPS = 400;
     private static final String KEY = "soak-key-of-consumer-0123456789-";
 
     private final TestCa authority = TestCa.root("soak");
@@ -65,6 +71,39 @@ final class Churn implements AutoCloseable {
             String status = request.target().contains("/broken") ? "500 Internal Server Error" : "200 OK";
             connection.write(
                     "HTTP/1.1 " + status + "\r\nCache-Control: public, max-age=1\r\nContent-Length: 2\r\n\r\nok");
+        }
+    }
+
+    /** Fills the records of recent requests, error groups and removed routes, which the revisions would take most of a run to fill. */
+    void fillWindows() {
+        String routes = IntStream.range(0, FORMER_ROUTES)
+                .mapToObj(i -> "  - { name: early-%d, match: { path: /early-%d/** }, policies: [login], to: early }\n"
+                        .formatted(i, i))
+                .collect(Collectors.joining());
+        cluster.configure(
+                """
+            weir: 1
+            listeners: [{ name: plain, address: "127.0.0.1:@PORT@" }]
+            upstreams: [{ name: early, endpoints: ["%s"] }]
+            policies: [{ name: login, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }]
+            consumers: [{ name: early, api-keys: [{ sha256: "%s" }] }]
+            routes:
+            """
+                                .formatted(backend.address(), Hashes.sha256(KEY))
+                        + routes);
+        String key = "X-Api-Key: " + KEY + "\r\n";
+        for (int group = 0; group < ERROR_GROUPS; group++) {
+            try (WireClient measured = new WireClient(address(cluster.dataPort(0)));
+                    WireClient other = new WireClient(address(cluster.dataPort(1)))) {
+                // As in a revision, both nodes have one failure, so the groups that replace these have the same size.
+                expect(measured.get("/early-" + group + "/broken", key), 500);
+                expect(other.get("/early-" + group + "/broken", key), 500);
+                for (int i = 0; i < RecentRequests.CAPACITY / ERROR_GROUPS; i++) {
+                    expect(measured.get("/early-0/a", key), 200);
+                }
+                expect(measured.get("/early-" + group + "/a"), 401);
+            }
+            backend.requests().clear();
         }
     }
 
@@ -144,7 +183,7 @@ final class Churn implements AutoCloseable {
             policies:
               - { name: login, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
               - { name: sockets, websocket: { idle: 24h } }
-              - { name: shared, cache: { memory: 1MiB } }
+              - { name: shared, cache: { memory: 64KiB } }
               - { name: rate-@N@, rate-limit: { key: consumer, rate: 1000/s, on-owner-unavailable: allow } }
               - { name: shadow-@N@, rate-limit: { key: consumer, rate: 1/s, burst: 1, mode: shadow } }
               - { name: parallel-@N@, concurrency: { key: consumer, max: 100 } }

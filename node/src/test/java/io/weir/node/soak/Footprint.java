@@ -2,13 +2,12 @@ package io.weir.node.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.audit.AuditRows;
 import io.weir.node.testkit.ProcessCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -24,17 +23,19 @@ import java.util.stream.Stream;
 /**
  * What a node holds after a revision.
  *
- * @param auditBytes the recent audit entries as JSON. A node holds up to 11,000, so a soak test may end before they stop growing
  * @param classes the live bytes of each class
  */
-record Footprint(int revision, Map<Resource, Long> values, long auditBytes, Map<String, Long> classes) {
+record Footprint(int revision, Map<Resource, Long> values, Map<String, Long> classes) {
+    /**
+     * Makes each full collection complete. Otherwise it leaves gaps, which count as arrays, and 3 MB of the JDK's soft references,
+     * whose release in the middle of a run would hide a leak of that size.
+     */
+    static final String JVM_FLAGS = "-XX:MarkSweepAlwaysCompactCount=1 -XX:SoftRefLRUPolicyMSPerMB=0";
+
     private static final long MIB = 1 << 20;
     private static final Pattern HISTOGRAM_LINE = Pattern.compile(" *\\d+: +\\d+ +(\\d+) +(\\S+).*");
 
-    /** A core node holds an entry as a voter and as a reader, and has it on disk in the log and in a snapshot. */
-    private static final int AUDIT_COPIES = 2;
-
-    /** Folders that are meant to grow, up to a size or an age of their own. */
+    /** Folders that are meant to grow, up to a size or an age of their own. So is the table of audit entries. */
     private static final Set<String> RECORDS = Set.of("audit", "usage", "errors");
 
     enum Resource {
@@ -73,19 +74,7 @@ record Footprint(int revision, Map<Resource, Long> values, long auditBytes, Map<
                                         .filter(line -> !line.contains("_bucket{"))
                                         .count(),
                         Resource.DISK, size(dataDir.toFile())),
-                auditBytes(cluster, node),
                 classes);
-    }
-
-    private static long auditBytes(ProcessCluster cluster, int node) throws IOException {
-        long bytes = 0;
-        String after = "0";
-        while (!after.isEmpty()) {
-            String page = cluster.get(node, "/v1/audit?limit=1000&after=" + after);
-            bytes += page.length();
-            after = new ObjectMapper().readTree(page).path("next").asText();
-        }
-        return bytes;
     }
 
     private static long gauge(List<String> metrics, String name) {
@@ -96,13 +85,9 @@ record Footprint(int revision, Map<Resource, Long> values, long auditBytes, Map<
                 .orElseThrow(() -> new AssertionError("no metric " + name));
     }
 
-    /** The serial collector leaves gaps, which count as arrays, except in every fourth full collection. */
+    /** The JVM skips the collection while native code holds an array, so this takes the smaller of two histograms. */
     private static Map<String, Long> liveClasses(long pid) throws IOException, InterruptedException {
-        List<Map<String, Long>> histograms = new ArrayList<>();
-        while (histograms.size() < 4) {
-            histograms.add(histogram(pid));
-        }
-        return Collections.min(histograms, Comparator.comparingLong(Footprint::total));
+        return Collections.min(List.of(histogram(pid), histogram(pid)), Comparator.comparingLong(Footprint::total));
     }
 
     private static long total(Map<String, Long> classes) {
@@ -130,7 +115,8 @@ record Footprint(int revision, Map<Resource, Long> values, long auditBytes, Map<
         return children == null
                 ? file.length()
                 : Stream.of(children)
-                        .filter(child -> !RECORDS.contains(child.getName()))
+                        .filter(child -> !RECORDS.contains(child.getName())
+                                && !child.getName().startsWith(AuditRows.TABLE))
                         .mapToLong(Footprint::size)
                         .sum();
     }
@@ -139,26 +125,19 @@ record Footprint(int revision, Map<Resource, Long> values, long auditBytes, Map<
         return Objects.requireNonNull(values.get(resource));
     }
 
-    private long withoutAudit(Resource resource) {
-        return get(resource) - (resource == Resource.HEAP || resource == Resource.DISK ? AUDIT_COPIES * auditBytes : 0);
-    }
-
-    /** The resources that are larger in the last third of the samples than in the second. The first is for tables to fill. */
+    /** The resources that are larger in the last third of the samples than in the second. The first is for caches to fill. */
     static List<Resource> growing(List<Footprint> samples) {
         int third = samples.size() / 3;
         List<Footprint> middle = samples.subList(samples.size() - 2 * third, samples.size() - third);
         List<Footprint> last = samples.subList(samples.size() - third, samples.size());
-        // The entries of the log since its last snapshot come and go. A short run has only seen them come.
-        long logEntries = middle.get(0).revision > 1_000 ? 2 * MIB : 0;
         return Stream.of(Resource.values())
-                .filter(resource -> median(last, resource) - median(middle, resource)
-                        > resource.noise + (resource == Resource.HEAP ? logEntries : 0))
+                .filter(resource -> median(last, resource) - median(middle, resource) > resource.noise)
                 .toList();
     }
 
     private static long median(List<Footprint> samples, Resource resource) {
         return samples.stream()
-                .mapToLong(sample -> sample.withoutAudit(resource))
+                .mapToLong(sample -> sample.get(resource))
                 .sorted()
                 .toArray()[samples.size() / 2];
     }
@@ -178,15 +157,13 @@ record Footprint(int revision, Map<Resource, Long> values, long auditBytes, Map<
         return "%8s".formatted("revision")
                 + Stream.of(Resource.values())
                         .map(resource -> "%14s".formatted(resource.name().toLowerCase(Locale.ROOT)))
-                        .collect(Collectors.joining())
-                + "%14s".formatted("audit");
+                        .collect(Collectors.joining());
     }
 
     String row() {
         return "%8d".formatted(revision)
                 + Stream.of(Resource.values())
                         .map(resource -> "%,14d".formatted(get(resource)))
-                        .collect(Collectors.joining())
-                + "%,14d".formatted(auditBytes);
+                        .collect(Collectors.joining());
     }
 }

@@ -30,6 +30,16 @@ class ProcessSoakTest {
     private static final String EMPTY = "weir: 1\nlisteners: [{ name: plain, address: \"127.0.0.1:@PORT@\" }]\n";
     private static final Path REPORT = Path.of("target/soak.txt");
 
+    private static final String LOG = "pekko.cluster.distributed-data.weir.";
+
+    private static final String[] SETTINGS = {
+        // With the defaults, these buffers of the log take hundreds of revisions to fill, and then swing by megabytes.
+        LOG + "snapshot-every=32",
+        LOG + "log-tail=64KiB",
+        LOG + "table-memory=256KiB",
+        "JAVA_TOOL_OPTIONS=" + Footprint.JVM_FLAGS
+    };
+
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
     void nothingKeepsGrowing(@TempDir Path folder) throws Exception {
@@ -38,8 +48,11 @@ class ProcessSoakTest {
         int revisionsPerNode = Math.min(revisions * 2 / 3, 3 * REVISIONS_PER_MINUTE);
         List<Footprint> samples = new ArrayList<>();
         Files.writeString(REPORT, "Node 0 of 3, in bytes and counts\n" + Footprint.heading() + "\n");
-        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, EMPTY);
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, EMPTY, SETTINGS);
                 Churn churn = new Churn(cluster)) {
+            churn.fillWindows();
+            // The first crash of another node loads classes, which must not count as growth later.
+            replaceNode(cluster, true);
             long start = System.nanoTime();
             for (int number = 0; number < revisions; number++) {
                 churn.revision(number);
