@@ -31,7 +31,7 @@ final class AuthorizationOnTheWireTest {
                 authorize:
                   cel: >-
                     request.path.startsWith("/cel/open") && request.headers["x-tenant"] == "eu"
-                    || "staff" in consumer.groups && !("x-consumer-name" in request.headers)
+                    || "staff" in consumer.groups && request.headers["x-consumer-name"] == "boss" && !("x_consumer_name" in request.headers)
               - { name: in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
               - { name: maybe, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }, { anonymous: {} }] } }
               - { name: gold, authorize: { groups: [gold] } }
