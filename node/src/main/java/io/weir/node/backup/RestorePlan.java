@@ -5,6 +5,7 @@ import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.events.Outbox;
 import io.weir.node.log.Change;
+import io.weir.node.log.Housekeeping;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
@@ -69,6 +70,7 @@ final class RestorePlan {
     /** The tokens of nodes belong to their files, and so to one cluster. Counted sheets of release 0.3.0 are in the tables. */
     static boolean isSaved(String set, String id) {
         return !TRANSIENT.contains(set)
+                && !Housekeeping.SETS.contains(set)
                 && !set.startsWith(Change.UNFOLLOWED + "counted-")
                 && !(set.equals(TOKENS) && id.startsWith(AdminTokens.NODE_ID));
     }

@@ -13,6 +13,7 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
 import io.weir.node.log.TableFiles;
 import io.weir.node.log.Tables;
+import io.weir.node.support.Quarantine;
 import io.weir.node.support.ReplicationResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +65,7 @@ public final class ClusterLog implements Extension {
     final LogClient client;
     private final ActorSystem<?> system;
     private final ActorRef<Runnable> actor;
-    private final TableFiles copies;
+    final TableFiles copies;
     /** How long members may take to confirm a change. */
     private final Duration confirmWithin;
 
@@ -75,6 +77,7 @@ public final class ClusterLog implements Extension {
     /** The number of absences before the last successful catch-up. */
     private volatile int covered = NEVER;
 
+    private volatile Runnable onDistrust = () -> {};
     private volatile boolean admitted;
     private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
     private boolean connected;
@@ -92,10 +95,12 @@ public final class ClusterLog implements Extension {
                 created.join().receive(toClient);
             }
         });
-        copies = new TableFiles(
-                Path.of(system.settings().config().getString(ControlPlaneConfig.TABLES)), tableMemory(system));
+        Path folder = Path.of(system.settings().config().getString(ControlPlaneConfig.TABLES));
+        copies =
+                new TableFiles(folder, tableMemory(system), new Quarantine(Objects.requireNonNull(folder.getParent())));
         try {
             copies.open();
+            copies.setDamagedAside();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -314,6 +319,16 @@ public final class ClusterLog implements Extension {
             connected = false;
             connect();
         });
+    }
+
+    /** The listener runs when this node's copy has turned out to be wrong. It must hold requests until the node has caught up. */
+    public void onDistrust(Runnable listener) {
+        onDistrust = listener;
+    }
+
+    void distrust() {
+        client.distrust();
+        onDistrust.run();
     }
 
     /** Equal on nodes with equal copies. */

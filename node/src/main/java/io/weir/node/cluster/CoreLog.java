@@ -1,8 +1,10 @@
 package io.weir.node.cluster;
 
 import com.typesafe.config.Config;
+import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.log.Change;
 import io.weir.node.log.FileDisk;
+import io.weir.node.log.FixedState;
 import io.weir.node.log.LogServer;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Loop;
@@ -38,6 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class CoreLog implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(CoreLog.class);
     private static final long LOOK_UP_MILLIS = 1_000;
+    private static final long FIX_AGAIN_MILLIS = 20;
     private static final ExtensionId<CoreLog> ID = new ExtensionId<>() {
         @Override
         public CoreLog createExtension(ActorSystem<?> system) {
@@ -68,17 +71,19 @@ public final class CoreLog implements Extension {
     /**
      * Call once, before the node joins.
      *
+     * @param cluster see {@link LogServer.Host#rememberedCluster}
      * @param seeds where other core nodes may be; must not block
      * @return completes when the disk has been read; with an {@link IOException} that names the remedy if it cannot
      */
-    public CompletableFuture<?> start(String name, Path dataDir, Supplier<CompletionStage<List<Address>>> seeds) {
+    public CompletableFuture<?> start(
+            String name, Path dataDir, String cluster, Supplier<CompletionStage<List<Address>>> seeds) {
         ClusterLog log = ClusterLog.get(system);
         FileDisk disk = new FileDisk(dataDir, ClusterLog.tableMemory(system));
         tables = Optional.of(disk.tables());
         loop.execute(() -> {
             try {
                 LogServer opened = new LogServer(
-                        new Host(name, seeds, log), loop, log.network, disk, new SecureRandom(), retention());
+                        new Host(name, cluster, seeds, log), loop, log.network, disk, new SecureRandom(), retention());
                 log.setServer(frame -> loop.execute(() -> opened.receive(frame)), opened::tables);
                 opened.start();
                 server.complete(opened);
@@ -117,6 +122,36 @@ public final class CoreLog implements Extension {
 
     private void tell(Consumer<LogServer> task) {
         server.thenAccept(own -> loop.execute(() -> task.accept(own)));
+    }
+
+    /** The state of this voter, with all that was acknowledged before this call. The caller closes it. Fails on an edge node. */
+    public CompletionStage<FixedState> fix() {
+        if (!server.isDone()) {
+            return CompletableFuture.failedFuture(new NotReplicatedException("the log", "this node is no voter"));
+        }
+        // Changes of unfollowed sets have no position, so only an index tells that this voter has them.
+        return ClusterLog.get(system).get(Change.UNFOLLOWED + "none", List.of()).thenCompose(latest -> {
+            CompletableFuture<FixedState> fixed = new CompletableFuture<>();
+            tell(own -> fixAt(own, latest.index(), loop.millis() + ClusterLog.TIMEOUT.toMillis(), fixed));
+            return fixed;
+        });
+    }
+
+    private void fixAt(LogServer own, long index, long endMillis, CompletableFuture<FixedState> result) {
+        try {
+            Optional<FixedState> state =
+                    own.tables().filter(applied -> applied.index() >= index).flatMap(any -> own.fix());
+            if (state.isPresent()) {
+                result.complete(state.get());
+            } else if (loop.millis() < endMillis) {
+                loop.schedule(() -> fixAt(own, index, endMillis, result), FIX_AGAIN_MILLIS);
+            } else {
+                result.completeExceptionally(new NotReplicatedException(
+                        "the log", "this node is behind, or its state differs from that of others"));
+            }
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+        }
     }
 
     /** Empty until the disk has been read, and on an edge node. */
@@ -181,14 +216,16 @@ public final class CoreLog implements Extension {
 
     private final class Host implements LogServer.Host {
         private final String name;
+        private final String cluster;
         private final Supplier<CompletionStage<List<Address>>> seeds;
         private final ClusterLog log;
         private volatile List<String> contacts = List.of();
         private long lookedUpMillis = Long.MIN_VALUE / 2;
         private List<Object> leadership = List.of();
 
-        Host(String name, Supplier<CompletionStage<List<Address>>> seeds, ClusterLog log) {
+        Host(String name, String cluster, Supplier<CompletionStage<List<Address>>> seeds, ClusterLog log) {
             this.name = name;
+            this.cluster = cluster;
             this.seeds = seeds;
             this.log = log;
         }
@@ -196,6 +233,21 @@ public final class CoreLog implements Extension {
         @Override
         public String name() {
             return name;
+        }
+
+        @Override
+        public String rememberedCluster() {
+            return cluster;
+        }
+
+        @Override
+        public boolean isClusterUpdated() {
+            return Members.of(system).allAtLeast(Release.V0_5_0);
+        }
+
+        @Override
+        public void distrust() {
+            log.distrust();
         }
 
         @Override

@@ -45,7 +45,14 @@ final class Download {
 
     private void ask() {
         askedMillis = loop.millis();
-        network.send(source, new Frame.Fetch(network.self(), forServer, table, offset));
+        network.send(
+                source,
+                new Frame.Fetch(
+                        network.self(),
+                        forServer,
+                        table,
+                        offset,
+                        disk.newest(table).orElse(null)));
     }
 
     void receive(String from, TableDisk.Block block) {
@@ -75,7 +82,7 @@ final class Download {
         if (offset < block.size()) {
             ask();
         } else {
-            LOG.info("the table {} has been fetched from {}: {} MiB", table, source, block.size() >> 20);
+            LOG.info("{} MiB of the table {} have been fetched from {}", block.size() >> 20, table, source);
             failing = false;
             table = "";
             onComplete.run();
@@ -84,7 +91,11 @@ final class Download {
 
     private void failed(IOException e) {
         if (!failing) {
-            LOG.error("{} cannot be written: {}. This node is behind the cluster until it can", disk, e.getMessage());
+            LOG.error(
+                    "the table {} cannot be stored in {}: {}. This node is behind the cluster until it can",
+                    table,
+                    disk,
+                    e.getMessage());
         }
         failing = true;
         writing = false;

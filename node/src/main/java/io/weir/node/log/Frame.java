@@ -46,8 +46,16 @@ public sealed interface Frame {
      * @param addresses of other core nodes that the sender hears
      * @param group the final one; only from a leader
      * @param term of the sender's last final entry
+     * @param digest the sender's latest
      */
-    record Hello(Peer from, Seen you, boolean asks, List<String> addresses, @Nullable Group group, int term)
+    record Hello(
+            Peer from,
+            Seen you,
+            boolean asks,
+            List<String> addresses,
+            @Nullable Group group,
+            int term,
+            Digests.@Nullable Digest digest)
             implements ToServer {}
 
     record Raft(Peer from, Seen you, RaftWire.Message message) implements ToServer {}
@@ -101,8 +109,13 @@ public sealed interface Frame {
     /** @param source the address of a node that has the bases */
     record Whole(String source, Tables.Saved tables) {}
 
-    /** Asks for a block of the base of a table. */
-    record Fetch(String origin, boolean forServer, String table, long offset) implements ToServer {}
+    /**
+     * Asks for a block of the base of a table.
+     *
+     * @param known of a base that the origin has already
+     */
+    record Fetch(String origin, boolean forServer, String table, long offset, @Nullable Position known)
+            implements ToServer {}
 
     record ServerBlock(String source, TableDisk.Block block) implements ToServer {}
 

@@ -154,6 +154,19 @@ final class Layer {
         now.slots.set(slot, now.append(packed, 0, packed.length));
     }
 
+    /** Its present rows, for any thread. They share the pages, which only grow. */
+    Layer fixed() {
+        Store now = store;
+        Store copy = new Store(now.slots.length());
+        for (int slot = 0; slot < now.slots.length(); slot++) {
+            copy.slots.setPlain(slot, now.slots.getPlain(slot));
+        }
+        copy.pages = now.pages;
+        Layer fixed = new Layer();
+        fixed.store = copy;
+        return fixed;
+    }
+
     /** Without the rows that later ones have replaced, and with room for more. */
     private static Store compacted(Store old) {
         Store next = new Store(Integer.highestOneBit(Math.max(8, 3 * old.rows)) * 2);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,7 @@ final class LayeredTable implements Table {
 
     final TableDisk.Base base;
     private final Table below;
+    private long writes;
 
     /** The newest first. Only that one changes. */
     private volatile List<Layer> layers = List.of(new Layer());
@@ -96,7 +98,39 @@ final class LayeredTable implements Table {
         return unchanged;
     }
 
+    /** Its present rows over those of a fixed base, for one other thread. */
+    LayeredTable over(Table fixedBase) {
+        LayeredTable fixed = new LayeredTable(base, fixedBase);
+        fixed.layers = Stream.concat(Stream.of(open().fixed()), layers.stream().skip(1))
+                .toList();
+        return fixed;
+    }
+
+    /** All rows, in no order. Much faster than scans. */
+    void forEach(Consumer<Row> to) {
+        List<Layer> all = layers;
+        for (List<Row> rows = below.scan(Row.NONE, MAX_PAGE_ROWS);
+                !rows.isEmpty();
+                rows = below.scan(rows.get(rows.size() - 1).nextKey(), MAX_PAGE_ROWS)) {
+            rows.stream().filter(row -> isCurrent(all, row)).forEach(to);
+        }
+        for (int i = 0; i < all.size(); i++) {
+            List<Layer> newer = all.subList(0, i);
+            all.get(i).forEachPresent(Row.NONE, () -> null, row -> {
+                if (isCurrent(newer, row)) {
+                    to.accept(row);
+                }
+            });
+        }
+    }
+
+    /** Rises with each change. */
+    long writes() {
+        return writes;
+    }
+
     void put(byte[] key, byte[] value) {
+        writes++;
         open().put(key, value);
     }
 

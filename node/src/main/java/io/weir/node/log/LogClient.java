@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,6 +45,7 @@ public final class LogClient {
     private final Network network;
     private final long session;
     private final Entries copy = new Entries();
+    private final TableDisk disk;
     private final TableCopy tables;
     private final Map<String, List<Listener>> listeners = new HashMap<>();
     private final Deque<Proposal> queued = new ArrayDeque<>();
@@ -58,8 +60,17 @@ public final class LogClient {
     private long lastId;
     private long nextSyncMillis = Long.MIN_VALUE;
     private long syncPauseMillis = PUSH_MILLIS;
+    private Wanted wanted = Wanted.CHANGES;
     private boolean syncsElsewhere;
     private boolean ticking;
+
+    private enum Wanted {
+        CHANGES,
+        /** A base is damaged. The changes are applied until a whole update has come. */
+        WHOLE_TOO,
+        /** Nothing of the copy is to be trusted. */
+        WHOLE_ONLY
+    }
 
     /** Called on the loop; must not block. */
     public interface Host {
@@ -128,6 +139,8 @@ public final class LogClient {
             repeat();
             sync();
         });
+        this.disk = disk;
+        disk.onDamage(() -> disk.worker().execute(this::replaceDamaged));
         session = random.nextLong();
         lastId = random.nextLong();
     }
@@ -246,6 +259,39 @@ public final class LogClient {
         return ask(id -> request(new Frame.Remove(id, name)), timeout)
                 .thenApply(
                         reply -> Removal.valueOf(((Frame.Found) reply).texts().getOrDefault(LogServer.REMOVAL, "")));
+    }
+
+    private void replaceDamaged() {
+        try {
+            disk.setDamagedAside();
+        } catch (IOException e) {
+            LOG.error("a damaged table cannot be set aside: {}", e.getMessage());
+        }
+        loop.execute(() -> want(Wanted.WHOLE_TOO));
+    }
+
+    /** Fetches everything again. Until then, this node {@link #isBehind}, and reads of its tables fail. */
+    public void distrust() {
+        behind = true;
+        loop.execute(() -> {
+            tables.distrust();
+            tableVersion.incrementAndGet();
+            want(Wanted.WHOLE_ONLY);
+        });
+    }
+
+    private void want(Wanted more) {
+        wanted = more.compareTo(wanted) > 0 ? more : wanted;
+        noteBehind();
+        wake();
+    }
+
+    private void noteBehind() {
+        behind = !waiters.isEmpty() || wanted == Wanted.WHOLE_ONLY;
+    }
+
+    private boolean hasReached(Position other) {
+        return wanted != Wanted.WHOLE_ONLY && position.includes(other);
     }
 
     /** Fetches the changes that the server has and this copy lacks. */
@@ -368,10 +414,16 @@ public final class LogClient {
 
     private void onUpdate(Frame.Update update) {
         Position to = update.to();
-        if (position.includes(to) || position.history().replaces(to.history())) {
+        boolean whole = update.from() == Frame.Update.WHOLE;
+        if (wanted != Wanted.WHOLE_ONLY && tables.follow(position)) {
+            tableVersion.incrementAndGet();
+        }
+        boolean replaces = whole && wanted != Wanted.CHANGES && to.includes(position);
+        if (!replaces && position.includes(to)
+                || position.history().replaces(to.history())
+                || !whole && wanted == Wanted.WHOLE_ONLY) {
             return;
         }
-        boolean whole = update.from() == Frame.Update.WHOLE;
         if (!whole && !position.equals(new Position(to.history(), update.from())) || !tables.apply(update)) {
             addWaiter(to, GAP_MILLIS, new CompletableFuture<>());
             syncIfDue();
@@ -381,7 +433,11 @@ public final class LogClient {
             tableVersion.incrementAndGet();
         }
         apply(whole ? replacing(update.changes()) : update.changes());
+        if (Housekeeping.usesChecksums(copy)) {
+            disk.useChecksums();
+        }
         position = to;
+        wanted = whole ? Wanted.CHANGES : wanted;
         syncsElsewhere = false;
         nextSyncMillis = Long.MIN_VALUE;
         syncPauseMillis = PUSH_MILLIS;
@@ -393,7 +449,7 @@ public final class LogClient {
                 .filter(waiter -> to.includes(waiter.position()))
                 .toList();
         waiters.removeIf(waiter -> to.includes(waiter.position()));
-        behind = !waiters.isEmpty();
+        noteBehind();
         reached.forEach(waiter -> waiter.reached().complete(null));
     }
 
@@ -427,11 +483,11 @@ public final class LogClient {
         }
     }
 
-    private CompletableFuture<Void> addWaiter(Position wanted, long timeoutMillis, CompletableFuture<Void> reached) {
-        if (position.includes(wanted)) {
+    private CompletableFuture<Void> addWaiter(Position awaited, long timeoutMillis, CompletableFuture<Void> reached) {
+        if (hasReached(awaited)) {
             reached.complete(null);
         } else {
-            waiters.add(new Waiter(wanted, loop.millis(), loop.millis() + timeoutMillis, reached));
+            waiters.add(new Waiter(awaited, loop.millis(), loop.millis() + timeoutMillis, reached));
             behind = true;
             wake();
         }
@@ -441,13 +497,15 @@ public final class LogClient {
     /** The reply may be large, so the pauses grow. */
     private void syncIfDue() {
         if (loop.millis() >= nextSyncMillis && !tables.download.isUnderWay()) {
-            syncPauseMillis = Math.min(2 * syncPauseMillis, waiters.isEmpty() ? REPEAT_MILLIS : MAX_SYNC_PAUSE_MILLIS);
+            syncPauseMillis = Math.min(
+                    2 * syncPauseMillis,
+                    waiters.isEmpty() && wanted == Wanted.CHANGES ? REPEAT_MILLIS : MAX_SYNC_PAUSE_MILLIS);
             nextSyncMillis = loop.millis() + syncPauseMillis;
             // A server that has not sent a change which other nodes have may be frozen.
             syncsElsewhere =
                     !syncsElsewhere && !waiters.isEmpty() && position.history().exists();
             Optional<String> server = syncsElsewhere ? host.otherServer().or(host::server) : host.server();
-            server.ifPresent(core -> send(core, new Frame.Sync(position)));
+            server.ifPresent(core -> send(core, new Frame.Sync(wanted == Wanted.CHANGES ? position : Position.NONE)));
         }
     }
 
@@ -464,12 +522,13 @@ public final class LogClient {
         expire(now);
         repeat(now);
         sendBatch();
-        if (waiters.stream()
-                .anyMatch(waiter -> now - waiter.sinceMillis() >= PUSH_MILLIS
-                        || !position.history().exists())) {
+        if (wanted != Wanted.CHANGES
+                || waiters.stream()
+                        .anyMatch(waiter -> now - waiter.sinceMillis() >= PUSH_MILLIS
+                                || !position.history().exists())) {
             syncIfDue();
         }
-        if (batch != null || !questions.isEmpty() || !waiters.isEmpty()) {
+        if (batch != null || !questions.isEmpty() || !waiters.isEmpty() || wanted != Wanted.CHANGES) {
             wake();
         }
     }
@@ -479,7 +538,7 @@ public final class LogClient {
         queued.removeIf(proposal -> proposal.endMillis() <= now && late.add(proposal.result()));
         questions.values().removeIf(question -> question.endMillis() <= now && late.add(question.reply()));
         waiters.removeIf(waiter -> waiter.endMillis() <= now && late.add(waiter.reached()));
-        behind = !waiters.isEmpty();
+        noteBehind();
         Batch sent = batch;
         if (sent != null) {
             List<Proposal> over = sent.proposals().stream()

@@ -1,5 +1,8 @@
 package io.weir.node.log;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
@@ -9,8 +12,8 @@ import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
+import io.weir.node.support.DamagedException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,22 +22,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a voter has on disk: its identity, a snapshot, and the entries after it. Each sync appends one record, so only the last record
- * can be incomplete. A new snapshot replaces the file. Confined to one thread.
+ * can be incomplete, and a {@link SyncMark} tells that from a loss. A new snapshot replaces the file. Confined to one thread.
  */
 final class LogFile implements RaftStore {
     private static final int FORMAT = 1;
-    /** The length of the content, its checksum, and the checksum of these two. */
-    private static final int HEADER_BYTES = 12;
-
-    private static final String REMEDY =
-            "; remove the data directory to let this node fetch the state from the other nodes again, or restore a backup";
+    private static final Logger LOG = LoggerFactory.getLogger(LogFile.class);
     private static final int SCAN_BYTES = 1 << 20;
 
     private final LogDisk disk;
@@ -45,36 +46,55 @@ final class LogFile implements RaftStore {
     private Term term = new Term(0, null);
     private List<RaftWire.Chunk> snapshot = List.of();
     private @Nullable Group latest;
+    /** See {@link SyncMark}; 0 for a file of release 0.4.0, which has no mark. */
+    private long generation;
+
+    /** Where the records that were appended begin; 0 if the file ends before that. */
+    private long snapshotEnd;
+
     private long size;
     private long stored;
     private Consumer<IOException> onFailure = failure -> {};
 
-    /** @param contact the group to assume until the log says better; empty until a leader has admitted this node */
-    record Identity(int format, History history, VoterId self, Group contact) {
+    /**
+     * @param contact the group to assume until the log says better; empty until a leader has admitted this node
+     * @param damage why the node has given up its former log, if that was damaged
+     */
+    record Identity(
+            int format,
+            History history,
+            VoterId self,
+            Group contact,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) String damage) {
         Identity(History history, VoterId self, Group contact) {
-            this(FORMAT, history, self, contact);
+            this(history, self, contact, "");
+        }
+
+        Identity(History history, VoterId self, Group contact, String damage) {
+            this(FORMAT, history, self, contact, damage);
         }
     }
 
     private record Term(int number, @Nullable VoterId vote) {}
 
-    /** Has one of its parts. */
+    /** Has one of its parts. The generation comes with the identity. */
     private record Write(
             @Nullable Identity identity,
             @Nullable Term term,
             RaftWire.@Nullable Chunk chunk,
             RaftWire.@Nullable Entry entry,
-            long dropFrom) {
+            long dropFrom,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long generation) {
         static Write of(Term term) {
-            return new Write(null, term, null, null, 0);
+            return new Write(null, term, null, null, 0, 0);
         }
 
         static Write of(RaftWire.Chunk chunk) {
-            return new Write(null, null, chunk, null, 0);
+            return new Write(null, null, chunk, null, 0, 0);
         }
 
         static Write of(RaftWire.Entry entry) {
-            return new Write(null, null, null, entry, 0);
+            return new Write(null, null, null, entry, 0, 0);
         }
     }
 
@@ -104,42 +124,117 @@ final class LogFile implements RaftStore {
     }
 
     /**
-     * Drops an incomplete last record. Empty if there is no file.
+     * Drops a last record that was never acknowledged. Empty for a node that has had no log. Call after the tables have been opened.
      *
-     * @throws IOException with the remedy, if the file is damaged elsewhere
+     * @throws DamagedException and changes nothing
      */
     static Optional<LogFile> open(LogDisk disk) throws IOException {
-        long length = disk.size();
-        if (length == 0) {
+        if (!disk.exists()) {
             return Optional.empty();
         }
-        LogFile file = new LogFile(disk, new Identity(History.NONE, new VoterId("", ""), Group.NONE));
-        boolean hasSnapshotsEnd = false;
-        for (byte[] record = record(disk, 0); record != null; record = record(disk, file.size)) {
-            Write[] writes = Cbor.decode(record, Write[].class);
-            for (Write write : writes) {
-                file.replay(write);
-            }
-            hasSnapshotsEnd |= writes.length == 0;
-            file.size += HEADER_BYTES + record.length;
-        }
-        if (!hasSnapshotsEnd || hasRecordAfter(disk, file.size)) {
-            throw new IOException(disk + " is damaged at byte " + file.size + REMEDY);
-        }
-        Optional<String> lacking = file.snapshot.stream().findFirst().flatMap(file::lacking);
-        if (lacking.isPresent()) {
-            throw new IOException("the file of the table " + lacking.get() + " in " + disk.tables()
-                    + " is missing, damaged or from another time" + REMEDY);
+        LogFile file = read(disk);
+        file.requireTables();
+        if (file.size < disk.size()) {
+            LOG.warn(
+                    "the last {} bytes of {} are cut off. Their write was interrupted, and has not been acknowledged. {}",
+                    disk.size() - file.size,
+                    disk,
+                    keepEnd(disk, file.size));
         }
         // Also syncs what a killed process has left in the cache of the system.
         disk.truncate(file.size);
+        if (file.generation > 0 && !SyncMark.read(disk).equals(Optional.of(file.mark()))) {
+            file.mark().write(disk);
+        }
         file.stored = file.lastIndex();
         return Optional.of(file);
+    }
+
+    private static String keepEnd(LogDisk disk, long offset) {
+        try {
+            return "They are kept in " + disk.keepEnd(offset);
+        } catch (IOException e) {
+            return "They cannot be kept: " + e.getMessage();
+        }
+    }
+
+    /** Verifies the file against its mark, and changes nothing. */
+    static LogFile read(LogDisk disk) throws IOException {
+        if (disk.size() == 0) {
+            throw new DamagedException(disk + " is missing or empty");
+        }
+        LogFile file = unread(disk);
+        file.readOn();
+        if (file.snapshotEnd == 0 || nextRecord(disk, file.size) >= 0) {
+            throw new DamagedException(disk + " is damaged at byte " + file.size);
+        }
+        if (file.generation > 0) {
+            file.compare(SyncMark.read(disk));
+        }
+        return file;
+    }
+
+    private static LogFile unread(LogDisk disk) {
+        return new LogFile(disk, new Identity(History.NONE, new VoterId("", ""), Group.NONE));
+    }
+
+    private void readOn() throws IOException {
+        for (byte[] record = record(disk, size); record != null; record = record(disk, size)) {
+            Write[] writes = Cbor.decode(record, Write[].class);
+            for (Write write : writes) {
+                replay(write);
+            }
+            size += Records.HEADER_BYTES + record.length;
+            snapshotEnd = writes.length == 0 ? size : snapshotEnd;
+        }
+    }
+
+    private void compare(Optional<SyncMark> mark) throws IOException {
+        long marked = mark.map(SyncMark::generation).orElse(0L);
+        long synced = mark.map(SyncMark::length).orElse(0L);
+        if (generation == marked && size < synced) {
+            throw new DamagedException(disk + " is damaged at byte " + size + ": " + synced + " bytes had been stored");
+        } else if (generation < marked) {
+            throw new DamagedException(disk + " is an old copy: " + disk.markName() + " belongs to a later one");
+        } else if (generation > marked && (generation > marked + 1 || disk.size() > snapshotEnd)) {
+            // Nothing is appended to a new file before it has its mark.
+            throw new DamagedException(
+                    disk.markName() + " is missing or an old copy, so the end of " + disk + " is not known");
+        }
+    }
+
+    void requireTables() throws DamagedException {
+        Optional<String> lacking = snapshot.stream().findFirst().flatMap(this::lacking);
+        if (lacking.isPresent()) {
+            throw new DamagedException(tables().damage()
+                    .orElse("the table " + lacking.get() + " in " + tables() + " is missing or from another time"));
+        }
+    }
+
+    /**
+     * What can be read of a damaged file. It can lack pieces of the snapshot, and any entries.
+     *
+     * @param gaps gets the offset of each place that cannot be read
+     */
+    static LogFile salvage(LogDisk disk, LongConsumer gaps) throws IOException {
+        LogFile file = unread(disk);
+        for (long offset = disk.size() == 0 ? -1 : 0; offset >= 0; offset = nextRecord(disk, file.size)) {
+            file.size = offset;
+            file.readOn();
+            if (file.size < disk.size()) {
+                gaps.accept(file.size);
+            }
+        }
+        if (file.snapshot.isEmpty()) {
+            file.snapshot = List.copyOf(file.arriving.values());
+        }
+        return file;
     }
 
     private void replay(Write write) throws IOException {
         if (write.identity() != null) {
             identity = write.identity();
+            generation = write.generation();
             if (identity.format() != FORMAT) {
                 throw new IOException(disk + " has format " + identity.format() + " (expected " + FORMAT
                         + "); a later release has written it");
@@ -156,44 +251,61 @@ final class LogFile implements RaftStore {
     }
 
     private static byte @Nullable [] record(LogDisk disk, long offset) throws IOException {
-        ByteBuffer header = ByteBuffer.wrap(disk.read(offset, HEADER_BYTES));
-        if (header.limit() < HEADER_BYTES || !isHeader(header, 0)) {
+        byte[] header = disk.read(offset, Records.HEADER_BYTES);
+        if (!Records.isHeader(header, 0)) {
             return null;
         }
-        byte[] content = disk.read(offset + HEADER_BYTES, header.getInt(0));
-        return content.length == header.getInt(0) && checksum(content, 0, content.length) == header.getInt(4)
-                ? content
-                : null;
+        byte[] content = disk.read(offset + Records.HEADER_BYTES, Records.length(header));
+        return Records.matches(header, content) ? content : null;
     }
 
-    @SuppressWarnings("ByteBufferBackingArray") // it wraps a whole array
-    private static boolean isHeader(ByteBuffer bytes, int at) {
-        return bytes.getInt(at) > 0 && checksum(bytes.array(), at, 8) == bytes.getInt(at + 8);
-    }
-
-    private static boolean hasRecordAfter(LogDisk disk, long offset) throws IOException {
+    /** The offset of the first intact record after this one; -1 if there is none. */
+    private static long nextRecord(LogDisk disk, long offset) throws IOException {
         for (long from = offset + 1; from < disk.size(); from += SCAN_BYTES) {
-            ByteBuffer bytes = ByteBuffer.wrap(disk.read(from, SCAN_BYTES + HEADER_BYTES));
-            for (int at = 0; at + HEADER_BYTES <= bytes.limit(); at++) {
-                if (isHeader(bytes, at) && record(disk, from + at) != null) {
-                    return true;
+            byte[] bytes = disk.read(from, SCAN_BYTES + Records.HEADER_BYTES);
+            for (int at = 0; at < bytes.length; at++) {
+                if (Records.isHeader(bytes, at) && record(disk, from + at) != null) {
+                    return from + at;
                 }
             }
         }
-        return false;
-    }
-
-    private static int checksum(byte[] bytes, int offset, int length) {
-        CRC32C sum = new CRC32C();
-        sum.update(bytes, offset, length);
-        return (int) sum.getValue();
+        return -1;
     }
 
     private static byte[] record(List<Write> writes) {
-        byte[] content = Cbor.encode(writes);
-        ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + content.length);
-        record.putInt(content.length).putInt(checksum(content, 0, content.length));
-        return record.putInt(checksum(record.array(), 0, 8)).put(content).array();
+        return Records.frame(Cbor.encode(writes));
+    }
+
+    /** Whether no other node has all of its entries. */
+    boolean isAlone() {
+        return group().voters().equals(List.of(identity.self()));
+    }
+
+    private SyncMark mark() {
+        return new SyncMark(generation, size, isAlone());
+    }
+
+    /** Reads the file again. If it is damaged, it is set aside and written anew from memory; the result then says what was wrong. */
+    Optional<String> verify() throws IOException {
+        try {
+            LogFile again = read(disk);
+            if (again.size != size || again.generation != generation) {
+                throw new DamagedException(disk + " is not what this node has written");
+            }
+            return Optional.empty();
+        } catch (DamagedException e) {
+            disk.setAside(e.getMessage() + "; the node has written it again", false);
+            rewrite();
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    long generation() {
+        return generation;
+    }
+
+    List<RaftWire.Chunk> snapshot() {
+        return snapshot;
     }
 
     TableDisk tables() {
@@ -251,12 +363,15 @@ final class LogFile implements RaftStore {
 
     /** The result of all entries, final or not. */
     LogState replayAll() {
-        LogState state = LogState.restore(
+        return replayOn(LogState.restore(
                 identity.history(),
                 tables(),
                 0,
                 snapshot.stream().map(RaftWire.Chunk::piece).toList(),
-                snapshotIndex());
+                snapshotIndex()));
+    }
+
+    LogState replayOn(LogState state) {
         for (RaftWire.Entry entry : entries.values()) {
             state.apply(entry.index(), Objects.requireNonNullElse(entry.part(), LogState.Part.NONE));
         }
@@ -347,7 +462,8 @@ final class LogFile implements RaftStore {
     }
 
     private void rewrite() throws IOException {
-        List<Write> head = List.of(new Write(identity, null, null, null, 0), Write.of(term));
+        long next = SyncMark.ifIntact(disk).map(SyncMark::generation).orElse(0L) + 1;
+        List<Write> head = List.of(new Write(identity, null, null, null, 0, next), Write.of(term));
         Stream<Write> rest = Stream.concat(
                 snapshot.stream().map(Write::of), entries.values().stream().map(Write::of));
         // The empty record at the end tells damage of the others from an incomplete write.
@@ -356,14 +472,16 @@ final class LogFile implements RaftStore {
                 .toList();
         disk.replace(records.stream().map(LogFile::record).iterator());
         unsynced.clear();
+        generation = next;
         size = disk.size();
+        mark().write(disk);
         stored = lastIndex();
     }
 
     @Override
     public void truncateLogEntriesFrom(long index) {
         entries.tailMap(index, true).clear();
-        unsynced.add(new Write(null, null, null, null, index));
+        unsynced.add(new Write(null, null, null, null, index, 0));
         stored = Math.min(stored, lastIndex());
         latest = null;
     }
@@ -383,7 +501,19 @@ final class LogFile implements RaftStore {
         if (unsynced.isEmpty()) {
             return;
         }
-        byte[] record = record(unsynced);
+        try {
+            if (generation == 0) {
+                rewrite();
+            } else {
+                append(record(unsynced));
+            }
+        } catch (IOException e) {
+            onFailure.accept(e);
+            throw e;
+        }
+    }
+
+    private void append(byte[] record) throws IOException {
         try {
             disk.append(record);
         } catch (IOException e) {
@@ -394,6 +524,7 @@ final class LogFile implements RaftStore {
         }
         unsynced.clear();
         size += record.length;
+        mark().write(disk);
         stored = lastIndex();
     }
 }

@@ -32,6 +32,9 @@ public final class LogServer {
 
     private static final long MAX_LEAVING_MILLIS = 4_000;
     private static final int MAX_HOPS = 3;
+
+    /** After the last block that any node has fetched. */
+    private static final long LOAN_MILLIS = 30_000;
     /** The reply to {@link Frame.Remove} has this key. */
     static final String REMOVAL = "removal";
 
@@ -42,6 +45,9 @@ public final class LogServer {
     private final LogStore store;
     private final TableDisk tableDisk;
     private final Download download;
+    private final Digests digests;
+    private final Housekeeping housekeeping = new Housekeeping();
+    private final Random random;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     /** The members that have been asked who they are. */
     private final Set<Long> greeted = new HashSet<>();
@@ -62,6 +68,11 @@ public final class LogServer {
     private boolean hasLed;
 
     private volatile Optional<Tables> tables = Optional.empty();
+    private long fetchedMillis;
+    private boolean lending;
+    private long repairedMillis = Long.MIN_VALUE / 2;
+    private long suspectedMillis;
+    private String loggedProblem = "";
     private boolean ticking;
     private boolean stepping;
 
@@ -82,13 +93,26 @@ public final class LogServer {
             return false;
         }
 
+        /** The id of the cluster in which this node remembers other core nodes, apart from its log; empty if there is none. */
+        default String rememberedCluster() {
+            return "";
+        }
+
+        /** Whether all members run this release or a later one. */
+        default boolean isClusterUpdated() {
+            return true;
+        }
+
+        /** The state of this voter has been wrong, and so may be all that the node has taken from it. */
+        void distrust();
+
         void changed(LogStatus status);
     }
 
     /**
      * Reads the disk. Blocks.
      *
-     * @throws IOException with the remedy, if the file is damaged
+     * @throws IOException with the remedy, if the files are damaged and no other node has their data
      */
     public LogServer(Host host, Loop loop, Network network, LogDisk disk, Random random, Retention retention)
             throws IOException {
@@ -98,11 +122,18 @@ public final class LogServer {
         peers = new Peers(loop);
         tableDisk = disk.tables();
         download = new Download(tableDisk, loop, network, true, () -> {});
+        this.random = random;
+        digests = new Digests(loop, tableDisk.reader(), this::digested);
         store = new LogStore(
-                host.name(), disk, random, file -> new Voter(file, loop, random, retention, new Effects()));
+                host.name(),
+                host.rememberedCluster(),
+                disk,
+                random,
+                file -> new Voter(file, loop, random, retention, new Effects()));
     }
 
     public void start() {
+        tableDisk.onDamage(() -> loop.execute(this::changed));
         store.run();
         changed();
         search();
@@ -178,9 +209,14 @@ public final class LogServer {
     }
 
     private void send(TableDisk.Base base, Frame.Fetch fetch) {
+        fetchedMillis = loop.millis();
+        if (!lending) {
+            lending = true;
+            loop.schedule(this::endLoans, LOAN_MILLIS);
+        }
         tableDisk.worker().execute(() -> {
             try {
-                TableDisk.Block block = base.read(fetch.offset());
+                TableDisk.Block block = tableDisk.lend(base, fetch);
                 String self = network.self();
                 network.send(
                         fetch.origin(),
@@ -189,6 +225,105 @@ public final class LogServer {
                 LOG.debug("a block of a table cannot be sent", e);
             }
         });
+    }
+
+    private void endLoans() {
+        long left = fetchedMillis + LOAN_MILLIS - loop.millis();
+        lending = left > 0;
+        if (lending) {
+            loop.schedule(this::endLoans, left);
+            return;
+        }
+        tableDisk.worker().execute(() -> {
+            try {
+                tableDisk.endLoans();
+            } catch (IOException e) {
+                LOG.warn("the copies of tables for other nodes cannot be deleted: {}", e.getMessage());
+            }
+        });
+    }
+
+    /** All that this voter has applied; empty if that is nothing, or is known to be wrong. */
+    public Optional<FixedState> fix() {
+        return store.voter()
+                .filter(voter -> tables.isPresent() && comparison().problem().isEmpty())
+                .map(voter -> voter.state().fix());
+    }
+
+    /** Reads the file of the log again, and replaces it if it is damaged. Returns what was wrong. */
+    public Optional<String> verify() throws IOException {
+        return store.verify();
+    }
+
+    private void digested() {
+        peers.alive().forEach(peer -> greet(peer.address(), false));
+        changed();
+    }
+
+    private LogStatus.Comparison comparison() {
+        return digests.compare(store.group(), plan(store.group())::name);
+    }
+
+    /** The log itself is intact, so this node goes on voting for as long as the others need it. */
+    private void repairIfPossible() {
+        LogStatus.Comparison comparison = comparison();
+        String problem = comparison.outvoted() || store.damage().isEmpty() ? comparison.problem() : store.damage();
+        Group group = store.group();
+        boolean wrong = comparison.outvoted() || !store.damage().isEmpty();
+        if (wrong
+                && phase == Peer.Phase.RUNNING
+                && loop.millis() - repairedMillis >= RETRY_MILLIS
+                && (!group.votes(store.id())
+                        || group.isMajority(group.voters().stream()
+                                .filter(voter -> peers.get(voter.id())
+                                        .filter(peer -> peers.isAlive(peer.id()) && peer.phase() == Peer.Phase.RUNNING)
+                                        .isPresent())
+                                .count()))) {
+            repairedMillis = loop.millis();
+            if (comparison.outvoted()) {
+                tables = Optional.empty();
+                host.distrust();
+            }
+            if (store.repair(problem)) {
+                forgetLog();
+            }
+        } else if (!problem.isEmpty()
+                && !problem.equals(loggedProblem)
+                && (group.voters().size() == 1 || loop.millis() - suspectedMillis > RETRY_MILLIS)) {
+            loggedProblem = problem;
+            LOG.error("{}. This node cannot repair that without a majority of other voters that agree", problem);
+        }
+        suspectedMillis = problem.isEmpty() ? loop.millis() : suspectedMillis;
+    }
+
+    private void keepHouse() {
+        Voter voter = store.voter()
+                .filter(own -> own.leader().isPresent() && tables.isPresent() && phase == Peer.Phase.RUNNING)
+                .orElse(null);
+        if (voter != null) {
+            Group group = store.group();
+            housekeeping
+                    .next(
+                            voter.state().entries(),
+                            group,
+                            store.id(),
+                            voter.leads(),
+                            () -> host.isClusterUpdated() && areAllMembers(group),
+                            loop.millis())
+                    .ifPresent(command -> {
+                        loop.execute(() -> serve(new Frame.Request(
+                                network.self(),
+                                0,
+                                new Frame.Propose(random.nextLong(), 1, Cbor.list(List.of(Cbor.encode(command)))))));
+                        loop.schedule(this::keepHouse, RETRY_MILLIS);
+                    });
+        }
+    }
+
+    private boolean areAllMembers(Group group) {
+        return group.voters().stream()
+                .allMatch(voter -> voter.id().equals(store.id())
+                        || peers.get(voter.id()).filter(this::isMember).isPresent());
     }
 
     /** Any thread. The tables of this voter; empty until it has applied an entry. */
@@ -202,6 +337,7 @@ public final class LogServer {
             return; // a seed is another name of this node
         }
         boolean news = hear(from, hello.you());
+        news |= hello.digest() != null && digests.heard(from.id(), hello.digest());
         Group group = hello.group();
         if (group != null && from.history().equals(store.history()) && store.isReplacedBy(group, hello.term())) {
             leadersGroup = group;
@@ -278,6 +414,12 @@ public final class LogServer {
 
     private void restart(History history) {
         store.startOver(history);
+        forgetLog();
+    }
+
+    private void forgetLog() {
+        digests.forgetOwn();
+        delivered = Position.NONE; // the client needs the tables of the next voter, also if nothing changes
         stepping = false;
         leadersGroup = Group.NONE;
     }
@@ -412,11 +554,14 @@ public final class LogServer {
                 .toList();
         Set<Long> heard =
                 peers.all().stream().map(peer -> peer.presence().incarnation()).collect(Collectors.toUnmodifiableSet());
-        return new LogStatus(self(), voters, peers.alive(), heard, store.failure());
+        return new LogStatus(
+                self(), voters, peers.alive(), heard, store.failure(), store.damage(), store.repairing(), comparison());
     }
 
     /** Call when anything that the {@link Host} reports has changed. */
     public void changed() {
+        repairIfPossible();
+        keepHouse();
         announce();
         store.voter().filter(voter -> voter.leads() && !stepping).ifPresent(voter -> voter.finalGroup()
                 .ifPresent(group -> plan(group).next().ifPresent(step -> take(voter, step, group, () -> {}))));
@@ -490,7 +635,9 @@ public final class LogServer {
                 && group.votes(store.id())
                 && group.members().size() == group.voters().size()
                 && host.members().keySet().stream().allMatch(this::isHeard)
-                && host.presence().majority();
+                && host.presence().majority()
+                && (group.voters().size() == 1
+                        || store.damage().isEmpty() && comparison().problem().isEmpty());
     }
 
     /** Nodes that start ask only the seeds. If none of those is with the leader, it has to find them. */
@@ -544,7 +691,8 @@ public final class LogServer {
                             asks,
                             peers.alive().stream().map(Peer::address).toList(),
                             group,
-                            store.voter().map(Voter::finalTerm).orElse(0)));
+                            store.voter().map(Voter::finalTerm).orElse(0),
+                            digests.own()));
         }
     }
 
@@ -577,11 +725,24 @@ public final class LogServer {
         }
 
         private void deliver() {
+            if (store.voter().filter(voter -> voter.state().equals(undelivered)).isEmpty() && tables.isEmpty()) {
+                undelivered = null;
+                return;
+            }
             Objects.requireNonNull(undelivered).since(delivered, "").ifPresent(update -> {
                 delivered = update.to();
                 network.send(network.self(), update);
             });
             undelivered = null;
+            keepHouse();
+        }
+
+        @Override
+        public void compare(LogState state, String request) {
+            if (store.group().votes(store.id()) && store.group().voters().size() > 1) {
+                housekeeping.compares(store.id(), loop.millis());
+                digests.compute(store.id(), store.history(), request, state.fix());
+            }
         }
 
         @Override

@@ -148,6 +148,14 @@ final class LogState {
         return pieces;
     }
 
+    Entries entries() {
+        return entries;
+    }
+
+    FixedState fix() {
+        return new FixedState(all(), tables);
+    }
+
     List<Change> all() {
         return entries.all().toList();
     }

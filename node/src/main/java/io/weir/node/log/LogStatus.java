@@ -10,8 +10,47 @@ import java.util.Set;
  * @param alive the other core nodes that have spoken in the last seconds
  * @param heard the incarnations of all that have ever spoken
  * @param failure why this node cannot store entries; empty if it can
+ * @param damage what it has found while it ran, and cannot repair without a majority of other voters; empty if nothing
+ * @param repairing the damage for which it has given up its log, until it votes again
  */
-public record LogStatus(Peer self, List<Voting> voters, List<Peer> alive, Set<Long> heard, String failure) {
+public record LogStatus(
+        Peer self,
+        List<Voting> voters,
+        List<Peer> alive,
+        Set<Long> heard,
+        String failure,
+        String damage,
+        String repairing,
+        Comparison comparison) {
+    public LogStatus(Peer self, List<Voting> voters, List<Peer> alive, Set<Long> heard, String failure) {
+        this(self, voters, alive, heard, failure, "", "", Comparison.NONE);
+    }
+
+    /**
+     * The last comparison of this node's state with that of the other voters, as far as they have replied.
+     *
+     * @param request the text of the entry that has asked for it
+     * @param outvoted a majority has one other state
+     * @param confirmed a majority has this state
+     */
+    public record Comparison(
+            long index,
+            String request,
+            List<String> equal,
+            List<String> different,
+            boolean outvoted,
+            boolean confirmed) {
+        static final Comparison NONE = new Comparison(0, "", List.of(), List.of(), false, false);
+
+        /** Empty unless this node may be the one that is wrong. */
+        public String problem() {
+            return different.isEmpty() || confirmed
+                    ? ""
+                    : "its state at entry " + index + " of the log differs from that of "
+                            + String.join(", ", different);
+        }
+    }
+
     /** @param incarnation 0 if it has not been heard */
     public record Voting(String name, long incarnation, boolean alive) {}
 

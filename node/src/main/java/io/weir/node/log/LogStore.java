@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import io.weir.node.support.DamagedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import org.slf4j.LoggerFactory;
 final class LogStore {
     private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
 
+    private static final String FETCHES = "; the node fetches the state from the others, and does not vote until then";
+
     private final String name;
     private final LogDisk disk;
     private final Random random;
@@ -26,22 +29,86 @@ final class LogStore {
     private String failure = "";
     private long storedAtFailure;
 
+    /** Why it has given up its former log, until it votes again. */
+    private String repairing = "";
+
+    /** Damage that has been found while it ran, and has not been set aside. */
+    private String damage = "";
+
     private interface Opening {
         LogFile open() throws IOException;
     }
 
-    LogStore(String name, LogDisk disk, Random random, Function<LogFile, Voter> voters) throws IOException {
+    /**
+     * @param cluster the one in which this node remembers other core nodes; empty if there is none
+     * @throws DamagedException with the remedy, if no other node has the data
+     */
+    LogStore(String name, String cluster, LogDisk disk, Random random, Function<LogFile, Voter> voters)
+            throws IOException {
         this.name = name;
         this.disk = disk;
         this.random = random;
         this.voters = voters;
         self = new VoterId(randomId(), name);
         disk.tables().open();
-        file = LogFile.open(disk).orElse(null);
+        try {
+            file = LogFile.open(disk).orElse(null);
+            disk.tables().setDamagedAside();
+        } catch (DamagedException e) {
+            file = replaceDamaged(String.valueOf(e.getMessage()), cluster);
+        }
         if (file != null) {
             self = file.identity().self();
             history = file.identity().history();
+            repairing = file.identity().damage();
         }
+    }
+
+    /** With another id, it has cast no vote and acknowledged nothing. Its former self stays a voter until a majority replaces it. */
+    private LogFile replaceDamaged(String reason, String cluster) throws IOException {
+        LogFile remains = LogFile.salvage(disk, gap -> {});
+        History known =
+                remains.identity().history().exists() ? remains.identity().history() : new History(cluster, 0);
+        boolean alone = SyncMark.ifIntact(disk).map(SyncMark::alone).orElse(remains.isAlone());
+        if (alone || !known.exists()) {
+            throw new DamagedException(reason + ". " + disk.remedy());
+        }
+        disk.setAside(reason + FETCHES, true);
+        return LogFile.create(disk, new LogFile.Identity(known, self, Group.NONE, reason));
+    }
+
+    /** Why this node is no voter; empty if it is one, or has had no damage. */
+    String repairing() {
+        if (!repairing.isEmpty() && group().votes(self.id())) {
+            repairing = "";
+        }
+        return repairing;
+    }
+
+    /** Empty if there is none that still has to be set aside. */
+    String damage() {
+        return damage.isEmpty() ? disk.tables().damage().orElse("") : damage;
+    }
+
+    /** Sets the log and its tables aside, and becomes a newcomer. Returns whether that has succeeded. */
+    boolean repair(String reason) {
+        stop();
+        try {
+            disk.setAside(reason + FETCHES, true);
+        } catch (IOException e) {
+            damage = reason;
+            failed("its damaged files cannot be set aside: " + e.getMessage());
+            return false;
+        }
+        damage = "";
+        repairing = reason;
+        startOver(history);
+        return true;
+    }
+
+    /** See {@link LogFile#verify}. */
+    Optional<String> verify() throws IOException {
+        return file == null || voter == null ? Optional.empty() : file.verify();
     }
 
     private String randomId() {
@@ -123,7 +190,7 @@ final class LogStore {
     }
 
     void admit(History leaders, VoterId leader) {
-        use(() -> LogFile.create(disk, new LogFile.Identity(leaders, self, Group.of(0, leader))));
+        use(() -> LogFile.create(disk, new LogFile.Identity(leaders, self, Group.of(0, leader), repairing)));
     }
 
     /** Becomes a newcomer. It keeps the history, so that it never founds another cluster. */
@@ -132,7 +199,7 @@ final class LogStore {
         history = next;
         self = new VoterId(randomId(), name);
         storedAtFailure = 0;
-        use(() -> LogFile.create(disk, new LogFile.Identity(next, self, Group.NONE)));
+        use(() -> LogFile.create(disk, new LogFile.Identity(next, self, Group.NONE, repairing)));
     }
 
     void keepCopy() {
@@ -164,11 +231,13 @@ final class LogStore {
         stop();
         try {
             LogFile opened = opening.open();
+            damage = "";
             file = opened;
             self = opened.identity().self();
             history = opened.identity().history();
             run();
         } catch (IOException e) {
+            damage = e instanceof DamagedException ? String.valueOf(e.getMessage()) : damage;
             failed(String.valueOf(e.getMessage()));
         }
     }

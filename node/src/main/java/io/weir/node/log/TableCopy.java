@@ -36,6 +36,24 @@ final class TableCopy {
         return tables;
     }
 
+    /** Lets go of the tables of a former voter, if this node's present one has come so far. Returns whether they are others now. */
+    boolean follow(Position reached) {
+        Tables voters = host.tables()
+                .filter(next -> owner != Owner.COPY
+                        && !next.equals(tables)
+                        && next.position().includes(reached))
+                .orElse(null);
+        if (voters != null) {
+            use(voters, Owner.VOTER);
+        }
+        return voters != null;
+    }
+
+    /** All reads fail until the next whole update. */
+    void distrust() {
+        use(Tables.unavailable(disk), Owner.BOTH);
+    }
+
     /** Returns whether the tables are at the position of the update now. If not, it has had no effect. */
     boolean apply(Frame.Update update) {
         Position to = update.to();

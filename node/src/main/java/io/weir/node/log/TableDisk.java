@@ -3,11 +3,12 @@ package io.weir.node.log;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** The files of {@link Table}s. Thread-safe. The methods that throw block, and what they have written survives a power failure. */
 public interface TableDisk {
-    /** The rows of one table at one position. */
+    /** The rows of one table at one position. A read that meets damage throws an {@link java.io.UncheckedIOException}. */
     interface Base extends Table {
         String table();
 
@@ -17,11 +18,31 @@ public interface TableDisk {
         /** Stores all of the rows or none. Does nothing if it is at that position or a later one. */
         void merge(List<Row> sorted, Position next) throws IOException;
 
-        /** A part of the file, for {@link #receive} on another node. */
-        Block read(long offset) throws IOException;
+        /** Never blocks. */
+        Fixed fix();
     }
 
-    /** @param size of the whole file, which is different at each position */
+    /** Rows that later merges do not change. One thread at a time. */
+    interface Fixed extends Table {
+        Fixed EMPTY = new Fixed() {
+            @Override
+            public byte[] get(byte[] key) {
+                return Row.NONE;
+            }
+
+            @Override
+            public List<Row> scan(byte[] from, int limit) {
+                return List.of();
+            }
+
+            @Override
+            public void close() {}
+        };
+
+        void close();
+    }
+
+    /** @param size of all blocks together, which are different for each position */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Block(String table, Position position, long offset, long size, byte[] bytes) {
         long end() {
@@ -35,15 +56,39 @@ public interface TableDisk {
     /** One thread for what must not delay a loop. */
     Executor worker();
 
-    /** Opens the files. Call once, before the other methods. */
+    /** Another one for reading whole tables, which must not delay merges. */
+    Executor reader();
+
+    /** Opens and verifies the files, and leaves out those that are damaged. Call once, before the other methods. */
     void open() throws IOException;
 
+    /** What is wrong with the first damaged file that has not been set aside. */
+    Optional<String> damage();
+
+    /** The listener runs on any thread, whenever another file turns out to be damaged. */
+    void onDamage(Runnable listener);
+
+    /** Moves the damaged files to where an operator finds them. Their other rows can still be read for a while, as after {@link #retain}. */
+    void setDamagedAside() throws IOException;
+
+    /** Gives checksums to all bases, soon. Nodes of release 0.4.0 cannot fetch them after that. Never blocks. */
+    void useChecksums();
+
     List<Base> bases();
+
+    /** The position from which on another node need send only the changes of this table. */
+    Optional<Position> newest(String table);
 
     /** A base without rows, which gets its file with the first merge. */
     Base create(String table);
 
-    /** Takes the blocks of one file in their order. After the last one, it is one of the {@link #bases}. */
+    /** A block for {@link #receive} on another node. Call on the {@link #worker}. */
+    Block lend(Base base, Frame.Fetch fetch) throws IOException;
+
+    /** Forgets what {@link #lend} has kept for other nodes. Call on the {@link #worker}. */
+    void endLoans() throws IOException;
+
+    /** Takes the blocks of one base in their order. After the last one, it is verified, and is one of the {@link #bases}. */
     void receive(Block block) throws IOException;
 
     /** Deletes the other bases. They can be read until this is called again. */

@@ -1,18 +1,29 @@
 package io.weir.node.log;
 
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.Quarantine;
 import io.weir.node.support.Worker;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,25 +31,39 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A folder with a file {@code TABLE.NUMBER} for each base. The folder and its thread exist only once there is such a file. Thread-safe. */
+/** A folder with an entry {@code TABLE.NUMBER} for each base. The folder and its threads exist only once there is such an entry. Thread-safe. */
 public final class TableFiles implements TableDisk {
+    static final Pattern NAME = Pattern.compile("(.+)\\.([0-9]{1,18})");
+
     private static final Logger LOG = LoggerFactory.getLogger(TableFiles.class);
 
-    private static final Pattern NAME = Pattern.compile("(.+)\\.([0-9]{1,18})");
+    /** Of all that a start deletes. */
+    private static final String UNFINISHED = "unfinished-";
 
     private final Path folder;
     private final int memoryBytes;
+    private final Quarantine quarantine;
     private final Worker worker = new Worker("weir-tables");
+    private final Worker reader = new Worker("weir-table-reader");
+    private final StoredBase.Owner owner = new Owner();
+    private final Loans loans;
     private final AtomicLong lastNumber = new AtomicLong();
-    private final List<LmdbBase> bases = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean usesChecksums = new AtomicBoolean();
+    private final List<StoredBase> bases = new CopyOnWriteArrayList<>();
+
     /** Received, and not in use yet. */
-    private final List<LmdbBase> fetched = new CopyOnWriteArrayList<>();
+    private final List<StoredBase> fetched = new CopyOnWriteArrayList<>();
 
-    private final List<LmdbBase> deleted = new CopyOnWriteArrayList<>();
+    private final List<StoredBase> deleted = new CopyOnWriteArrayList<>();
+    private final Map<Path, String> damaged = new ConcurrentSkipListMap<>();
+    private volatile Runnable onDamage = () -> {};
 
-    public TableFiles(Path folder, int memoryBytes) {
+    /** @param folder in the data directory of the quarantine */
+    public TableFiles(Path folder, int memoryBytes, Quarantine quarantine) {
         this.memoryBytes = memoryBytes;
         this.folder = folder;
+        this.quarantine = quarantine;
+        loans = new Loans(folder.resolve(UNFINISHED + "loans"));
     }
 
     @Override
@@ -52,36 +77,125 @@ public final class TableFiles implements TableDisk {
     }
 
     @Override
+    public Executor reader() {
+        return reader.executor();
+    }
+
+    @Override
     public void open() throws IOException {
-        for (Path file : files()) {
+        for (Path file : Folders.list(folder)) {
+            if (file.getFileName().toString().matches(UNFINISHED + ".*|arriving")) {
+                Folders.delete(file);
+            }
+        }
+        openUnchanged();
+    }
+
+    /** As {@link #open}, but it deletes nothing. */
+    void openUnchanged() throws IOException {
+        // If a crash has left a base in both formats, the one with checksums is found first.
+        for (Path file : files().stream()
+                .sorted(Comparator.comparing(one -> !Files.isDirectory(one)))
+                .toList()) {
             Matcher name = NAME.matcher(file.getFileName().toString());
             if (name.matches()) {
                 lastNumber.accumulateAndGet(Long.parseLong(name.group(2)), Math::max);
                 try {
-                    bases.add(LmdbBase.open(name.group(1), file));
-                } catch (IOException e) { // whoever needs it reports that it is missing
-                    LOG.warn("a table cannot be read: {}", e.getMessage());
+                    bases.add(StoredBase.open(name.group(1), file, owner));
+                } catch (DamagedException e) {
+                    damaged.put(file, String.valueOf(e.getMessage()));
                 }
             }
         }
-        Files.deleteIfExists(arriving());
     }
 
-    private List<Path> files() throws IOException {
-        if (Files.notExists(folder)) {
-            return List.of();
+    /** Those of bases, damaged or not. */
+    List<Path> files() throws IOException {
+        return Folders.list(folder).stream()
+                .filter(file -> NAME.matcher(file.getFileName().toString()).matches())
+                .toList();
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return damaged.values().stream().findFirst();
+    }
+
+    List<String> allDamage() {
+        return List.copyOf(damaged.values());
+    }
+
+    @Override
+    public void onDamage(Runnable listener) {
+        onDamage = listener;
+    }
+
+    @Override
+    public void setDamagedAside() throws IOException {
+        if (!damaged.isEmpty()) {
+            List<Path> files = List.copyOf(damaged.keySet());
+            setAside(String.join("; ", damaged.values()), files, List.of());
         }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.toList();
+    }
+
+    /** @param copied see {@link Quarantine#keep} */
+    void setAside(String reason, List<Path> files, List<Path> copied) throws IOException {
+        List<StoredBase> affected = bases.stream()
+                .filter(base -> base.path().filter(files::contains).isPresent())
+                .toList();
+        bases.removeAll(affected);
+        fetched.removeAll(affected);
+        deleted.addAll(affected);
+        affected.forEach(StoredBase::retire);
+        quarantine.keep(reason, files, copied);
+        files.forEach(damaged::remove);
+    }
+
+    /** Reads all bases. The listener hears of their damage. Blocks. */
+    public void verify() throws IOException {
+        for (StoredBase base : bases) {
+            try {
+                base.verify();
+            } catch (IOException e) {
+                if (!(e instanceof DamagedException) && bases.contains(base)) {
+                    throw e;
+                }
+            }
         }
     }
 
-    private Path arriving() {
-        return folder.resolve("arriving");
+    /** What the files take, by table. The tables of periods count together. Blocks. */
+    public Map<String, Long> bytes() {
+        Map<String, Long> all = new TreeMap<>();
+        bases.forEach(base -> base.path()
+                .ifPresent(path -> all.merge(base.table().replaceAll("^~|@.*", ""), Folders.bytes(path), Long::sum)));
+        return all;
     }
 
-    private Path newFile(String table) {
-        return folder.resolve(table + "." + lastNumber.incrementAndGet());
+    @Override
+    public void useChecksums() {
+        if (!usesChecksums.getAndSet(true)) {
+            bases.forEach(this::addChecksums);
+        }
+    }
+
+    /** If that fails, the next start tries it again. */
+    private void addChecksums(StoredBase base) {
+        if (usesChecksums.get() && !base.hasChecksums()) {
+            worker().execute(() -> {
+                try {
+                    if (bases.contains(base) && !base.hasChecksums()) {
+                        base.addChecksums();
+                        LOG.info("the table {} has checksums now", base.table());
+                    }
+                } catch (IOException e) {
+                    LOG.error(
+                            "the table {} stays without checksums until the next start: {}",
+                            base.table(),
+                            e.getMessage());
+                }
+            });
+        }
     }
 
     @Override
@@ -91,85 +205,200 @@ public final class TableFiles implements TableDisk {
 
     @Override
     public Base create(String table) {
-        return new LmdbBase(table, created -> {
-            bases.add(created);
-            return newFile(table);
-        });
+        return new StoredBase(table, owner);
+    }
+
+    @Override
+    public Block lend(Base base, Frame.Fetch fetch) throws IOException {
+        StoredBase stored = (StoredBase) base;
+        if (!bases.contains(stored)
+                || stored.path().filter(damaged::containsKey).isPresent()) {
+            throw new IOException("the table " + base.table() + " has no intact file");
+        }
+        return loans.read(stored, fetch);
+    }
+
+    @Override
+    public void endLoans() throws IOException {
+        loans.endAll();
     }
 
     @Override
     public void receive(Block block) throws IOException {
+        Path arriving = folder.resolve(UNFINISHED + "arriving");
         if (block.offset() == 0) {
             PrivateFiles.createFolder(folder);
-            PrivateFiles.replace(arriving());
+            PrivateFiles.replace(arriving);
         }
-        try (FileChannel file = FileChannel.open(arriving(), StandardOpenOption.APPEND)) {
-            PrivateFiles.write(file, ByteBuffer.wrap(block.bytes()));
-            if (block.end() < block.size()) {
-                return;
+        boolean more = false;
+        try {
+            try (FileChannel file = FileChannel.open(arriving, StandardOpenOption.APPEND)) {
+                PrivateFiles.write(file, ByteBuffer.wrap(block.bytes()));
+                more = block.end() < block.size();
             }
-            file.force(false);
-        } catch (IOException e) {
-            Files.deleteIfExists(arriving());
-            throw e;
+            if (!more) {
+                add(unpack(block, arriving));
+            }
+        } finally {
+            if (!more) {
+                Files.deleteIfExists(arriving);
+            }
         }
-        Path file = Files.move(arriving(), newFile(block.table()), StandardCopyOption.ATOMIC_MOVE);
-        PrivateFiles.syncFolderOf(file);
-        // A node that is too slow for the changes fetches again and again. The last one may be about to be used.
-        List<LmdbBase> earlier = fetched.stream()
-                .filter(base -> base.table().equals(block.table()))
-                .toList();
+    }
+
+    private StoredBase unpack(Block last, Path arrived) throws IOException {
+        String table = last.table();
+        Path scratch = owner.scratch();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(arrived))) {
+            Optional<Parcel.Head> head = Parcel.Head.read(in);
+            Position found = last.position();
+            if (head.isEmpty()) {
+                try (FileChannel file = FileChannel.open(Files.move(arrived, scratch), StandardOpenOption.WRITE)) {
+                    file.force(false);
+                }
+            } else if (head.get().after().equals(Position.NONE)) {
+                Parcel.unpack(head.get(), in, scratch);
+                found = RocksFile.verify(scratch);
+            } else {
+                found = advance(table, head.get().after(), in, scratch);
+            }
+            if (!found.equals(last.position())) {
+                throw new DamagedException("what has arrived of the table " + table + " is incomplete");
+            }
+            Path path = Files.move(scratch, owner.newPath(table));
+            PrivateFiles.syncFolderOf(path);
+            return StoredBase.of(
+                    table, head.isEmpty() ? LmdbFile.open(path) : RocksFile.open(table, path, false), owner);
+        } finally {
+            Folders.delete(scratch);
+        }
+    }
+
+    /** The earlier base may be in use, so the merges go into a copy of it. */
+    private Position advance(String table, Position after, InputStream merges, Path copy) throws IOException {
+        bases.stream()
+                .filter(base -> base.table().equals(table) && base.position().equals(after) && base.hasChecksums())
+                .findFirst()
+                .orElseThrow(() -> new IOException("the table " + table + " has changed while it was fetched"))
+                .copyUnverified(copy);
+        RocksFile file = RocksFile.open(table, copy, true);
+        try {
+            Parcel.apply(merges, file);
+            return file.position();
+        } finally {
+            file.close();
+        }
+    }
+
+    @Override
+    public Optional<Position> newest(String table) {
+        // The latest to arrive comes last.
+        return bases.stream()
+                .filter(base -> base.table().equals(table) && base.hasChecksums())
+                .reduce((earlier, later) -> later)
+                .map(StoredBase::position);
+    }
+
+    private void add(StoredBase base) {
+        // A node that is behind fetches again and again. The last one may be about to be used.
+        List<StoredBase> earlier =
+                fetched.stream().filter(one -> one.table().equals(base.table())).toList();
         earlier.stream().limit(Math.max(0, earlier.size() - 1)).forEach(this::delete);
-        LmdbBase base = LmdbBase.open(block.table(), file);
         fetched.add(base);
         bases.add(base);
+        addChecksums(base);
     }
 
     @Override
     public void retain(Collection<Base> used) {
-        List<LmdbBase> closing = List.copyOf(deleted);
-        List<LmdbBase> unused =
+        List<StoredBase> closing = List.copyOf(deleted);
+        List<StoredBase> unused =
                 bases.stream().filter(base -> !used.contains(base)).toList();
         deleted.removeAll(closing);
         bases.removeAll(unused);
         fetched.clear();
         if (!closing.isEmpty() || !unused.isEmpty()) {
             worker().execute(() -> {
-                closing.forEach(LmdbBase::close);
+                closing.forEach(StoredBase::close);
                 unused.forEach(this::delete);
             });
         }
     }
 
-    private void delete(LmdbBase base) {
+    /** It loses its name first, so that a crash leaves no half of it. */
+    private void delete(StoredBase base) {
         bases.remove(base);
         fetched.remove(base);
         deleted.add(base);
-        base.file().ifPresent(file -> {
+        base.retire();
+        base.path().ifPresent(file -> {
             try {
-                Files.deleteIfExists(file);
-                Files.deleteIfExists(LmdbBase.lockOf(file));
+                Folders.delete(Files.move(file, owner.scratch()));
+                Files.deleteIfExists(LmdbFile.lockOf(file));
+                damaged.remove(file);
             } catch (IOException e) {
                 LOG.warn("{} cannot be deleted: {}", file, e.getMessage());
             }
         });
     }
 
-    /** Blocks. Later reads find nothing. */
+    /** Blocks. Later reads fail. */
     public void close() {
+        reader.stop();
         worker.stop();
-        Stream.concat(bases.stream(), deleted.stream()).forEach(LmdbBase::close);
+        Stream.concat(bases.stream(), deleted.stream()).forEach(StoredBase::close);
     }
 
     /** Call instead of {@link #open}. */
     void deleteAll() throws IOException {
-        for (Path file : files()) {
-            Files.delete(file);
-        }
+        Folders.delete(folder);
     }
 
     @Override
     public String toString() {
         return folder.toString();
+    }
+
+    private final class Owner implements StoredBase.Owner {
+        private final AtomicLong scratches = new AtomicLong();
+
+        @Override
+        public Path newPath(String table) {
+            return folder.resolve(table + "." + lastNumber.incrementAndGet());
+        }
+
+        @Override
+        public Path scratch() throws IOException {
+            PrivateFiles.createFolder(folder);
+            return folder.resolve(UNFINISHED + scratches.incrementAndGet());
+        }
+
+        @Override
+        public boolean usesChecksums() {
+            return usesChecksums.get();
+        }
+
+        @Override
+        public void created(StoredBase base) {
+            bases.add(base);
+            addChecksums(base);
+        }
+
+        @Override
+        public void damaged(StoredBase base, DamagedException damage) {
+            Optional<Path> file = base.path().filter(any -> bases.contains(base));
+            if (file.isPresent() && damaged.putIfAbsent(file.get(), String.valueOf(damage.getMessage())) == null) {
+                onDamage.run();
+            }
+        }
+
+        @Override
+        public void later(Runnable task) {
+            try {
+                worker().execute(task);
+            } catch (RejectedExecutionException stopped) {
+                task.run();
+            }
+        }
     }
 }

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 final class TableMerger {
     private static final Logger LOG = LoggerFactory.getLogger(TableMerger.class);
 
-    /** A node that fetches a base has to start again when it changes, and needs a moment after its last block. */
+    /** A node that fetches bases needs a moment in which none of them changes, after its last block. */
     private static final long HOLD_MILLIS = 3_000;
 
     private static final long RETRY_MILLIS = 2_000;

@@ -1,5 +1,7 @@
 package io.weir.node.log;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,6 +29,7 @@ public final class Tables {
     private final @Nullable Tables below;
     private final Map<String, LayeredTable> tables = new ConcurrentHashMap<>();
     private volatile long index;
+    private Table missing = Table.EMPTY;
 
     /** @param bases of all tables; {@link Position#NONE} for one that has only layers */
     record Saved(Map<String, Position> bases, List<Slice> slices) {
@@ -42,6 +45,23 @@ public final class Tables {
         this.history = history;
         this.disk = disk;
         this.below = below;
+    }
+
+    /** Tables whose reads fail. */
+    static Tables unavailable(TableDisk disk) {
+        Tables none = new Tables(History.NONE, disk, null);
+        none.missing = new Table() {
+            @Override
+            public byte[] get(byte[] key) {
+                throw new UncheckedIOException(new IOException("this node fetches its tables again"));
+            }
+
+            @Override
+            public List<Row> scan(byte[] from, int limit) {
+                return List.of(new Row(from, get(from)));
+            }
+        };
+        return none;
     }
 
     /** The first table of the snapshot at that position for which the disk has no base. */
@@ -110,7 +130,7 @@ public final class Tables {
     /** Any thread. Its rows are those of {@link #index}, or later ones. */
     public Table table(String name) {
         Table own = tables.get(name);
-        return own != null ? own : below == null ? Table.EMPTY : below.table(name);
+        return own != null ? own : below == null ? missing : below.table(name);
     }
 
     /** Any thread. The last entry of the log that has been applied. */

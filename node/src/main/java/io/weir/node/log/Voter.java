@@ -14,7 +14,9 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.statemachine.StateMachine;
 import io.microraft.transport.Transport;
+import io.weir.node.support.DamagedException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +77,9 @@ final class Voter {
 
         /** The state has a new position. */
         void applied(LogState state);
+
+        /** The entry that was applied last asks the voters to compare their state. */
+        void compare(LogState state, String request);
 
         /** The leader or the group may have changed. */
         void changed();
@@ -288,7 +294,7 @@ final class Voter {
     void read(Frame.Call read, Consumer<Frame> reply) {
         node.<Frame>query(read, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
                 .thenAccept(result -> {
-                    if (!closed) {
+                    if (!closed && result.getResult() != null) {
                         reply.accept(result.getResult());
                     }
                 });
@@ -353,16 +359,25 @@ final class Voter {
         }
 
         @Override
-        public Object runOperation(long index, Object operation) {
+        public @Nullable Object runOperation(long index, Object operation) {
             if (operation instanceof Frame.Read read) {
                 return state.read(read);
             }
             if (operation instanceof Frame.Select select) {
-                return state.select(select);
+                try {
+                    return state.select(select);
+                } catch (UncheckedIOException e) {
+                    return null; // the table reports its damage, and the client gets no reply
+                }
             }
             return guarded(() -> {
+                String before = Housekeeping.comparison(state.entries());
                 Optional<Frame.Done> done = state.apply(index, (LogState.Part) operation);
                 advanced(index);
+                String request = Housekeeping.comparison(state.entries());
+                if (!request.equals(before) && !closed) {
+                    effects.compare(state, request);
+                }
                 if (done.isPresent()) {
                     limitHeap();
                     tidySoon();
@@ -388,6 +403,9 @@ final class Voter {
 
         private void advanced(long index) {
             applied = index;
+            if (Housekeeping.usesChecksums(state.entries())) {
+                file.tables().useChecksums();
+            }
             if (!closed) {
                 effects.applied(state);
             }
@@ -399,7 +417,10 @@ final class Voter {
                 return work.get();
             } catch (RuntimeException | Error e) {
                 LOG.debug("an entry of the log could not be applied", e);
-                fail(e.getClass().getSimpleName());
+                fail(
+                        e instanceof UncheckedIOException io && io.getCause() instanceof DamagedException damage
+                                ? String.valueOf(damage.getMessage())
+                                : e.getClass().getSimpleName());
                 throw e;
             }
         }

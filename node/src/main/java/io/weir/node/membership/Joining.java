@@ -81,7 +81,7 @@ final class Joining {
         wire.listen(actor, keeper::onQuestion, contacts::onReply);
         CoreRole.onTake(system, () -> {
             EdgeRoster.start(system);
-            logOpened = log.start(settings.name(), settings.dataDir(), contacts::seeds);
+            logOpened = log.start(settings.name(), settings.dataDir(), known.cluster(), contacts::seeds);
         });
         keeper.start();
         NodeSettings.Cluster wanted = settings.cluster();

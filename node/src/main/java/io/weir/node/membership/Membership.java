@@ -6,6 +6,7 @@ import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
@@ -225,6 +226,7 @@ public final class Membership {
             stopWhenIsolated();
         }
         EdgeLink.onReconnect(system, pauses::reconnected);
+        ClusterLog.get(system).onDistrust(pauses::reconnected);
         joining.join(forced, waiting, () -> {
             LOG.info("another node has taken this one's place as a core node; it starts again as an edge node");
             replaced = true;

@@ -207,7 +207,7 @@ final class Checks {
         boolean sameHistory = next.history().equals(before.history());
         expect(
                 sameHistory
-                        ? next.index() > before.index()
+                        ? next.index() >= before.index()
                         : !before.history().exists() || next.history().replaces(before.history()),
                 "a copy has gone back");
         // A voter's tables may be ahead of its client.

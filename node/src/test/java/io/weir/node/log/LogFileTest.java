@@ -3,14 +3,17 @@ package io.weir.node.log;
 import static io.weir.node.log.LogStateTest.parts;
 import static io.weir.node.log.LogStateTest.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.weir.node.support.DamagedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,20 +27,22 @@ class LogFileTest {
     private final MemoryDisk disk = new MemoryDisk(new Random(0));
 
     @Test
-    void dropsAnIncompleteLastRecordAndGoesOn() throws IOException {
+    void cutsAndKeepsARecordThatWasNeverAcknowledged() throws IOException {
         LogFile file = found(disk);
         append(file, 2, "kept");
         int kept = disk.bytes.length;
+        Optional<byte[]> mark = disk.mark;
         append(file, 3, "torn");
         byte[] whole = disk.bytes;
-
-        for (int end = kept; end < whole.length; end++) {
+        disk.mark = mark;
+        for (int end = kept + 1; end < whole.length; end++) {
             byte[] hole = whole.clone();
             hole[end] ^= 1;
             for (byte[] torn : List.of(Arrays.copyOf(whole, end), hole)) {
                 disk.bytes = torn;
                 assertThat(open(disk).stored()).isEqualTo(2);
                 assertThat(disk.bytes).hasSize(kept);
+                assertThat(disk.cut).isEqualTo(Arrays.copyOfRange(torn, kept, torn.length));
             }
         }
         append(open(disk), 3, "next");
@@ -45,21 +50,53 @@ class LogFileTest {
     }
 
     @Test
-    void damageBeforeTheLastRecordNamesTheRemedyAndChangesNothing() throws IOException {
+    void anyLossOfWhatWasSyncedIsDamageAndChangesNothing() throws IOException {
         LogFile file = found(disk);
-        append(file, 2, "damaged");
-        int beforeLast = disk.bytes.length;
+        append(file, 2, "second");
         append(file, 3, "last");
         byte[] whole = disk.bytes;
+        for (int at = 0; at < whole.length; at++) {
+            byte[] flipped = whole.clone();
+            flipped[at] ^= 1;
+            byte[] cut = Arrays.copyOf(whole, at);
+            for (byte[] damaged : List.of(flipped, cut)) {
+                disk.bytes = damaged;
+                assertThatExceptionOfType(DamagedException.class).isThrownBy(() -> open(disk));
+                assertThat(disk.bytes).isSameAs(damaged);
+            }
+        }
+    }
 
-        for (int at = 0; at < beforeLast; at++) {
-            disk.bytes = whole.clone();
-            disk.bytes[at] ^= 1;
+    @Test
+    void aFileAndAMarkOfDifferentTimesAreDamageUnlessACrashExplainsThem() throws IOException {
+        append(found(disk), 2, "second");
+        byte[] oldFile = disk.bytes;
+        Optional<byte[]> oldMark = disk.mark;
+        found(disk);
+        disk.mark = oldMark;
+        append(open(disk), 2, "after the crash");
+
+        Optional<byte[]> mark = disk.mark;
+        for (Optional<byte[]> other : List.of(oldMark, Optional.<byte[]>empty())) {
+            disk.mark = other;
             assertThatIOException()
                     .isThrownBy(() -> open(disk))
-                    .withMessageContainingAll("is damaged at byte", "remove the data directory", "restore a backup");
-            assertThat(disk.bytes).hasSameSizeAs(whole);
+                    .withMessageContaining("the mark is missing or an old copy");
         }
+        disk.mark = mark;
+        disk.bytes = oldFile;
+        assertThatIOException().isThrownBy(() -> open(disk)).withMessageContaining("is an old copy");
+    }
+
+    @Test
+    void aRunningNodeWritesADamagedFileAgain() throws IOException {
+        LogFile file = found(disk);
+        append(file, 2, "second");
+        assertThat(file.verify()).isEmpty();
+        disk.bytes[disk.bytes.length - 1] ^= 1;
+        assertThat(file.verify()).isPresent();
+        assertThat(disk.setAside).hasSize(1);
+        assertThat(ids(open(disk))).containsExactly("first", "second");
     }
 
     @Test
@@ -87,7 +124,7 @@ class LogFileTest {
 
     @Test
     void rejectsALaterFormat() throws IOException {
-        LogFile.create(disk, new LogFile.Identity(2, HISTORY, SELF, Group.NONE));
+        LogFile.create(disk, new LogFile.Identity(2, HISTORY, SELF, Group.NONE, ""));
 
         assertThatIOException().isThrownBy(() -> open(disk)).withMessageContaining("has format 2 (expected 1)");
     }
@@ -99,6 +136,10 @@ class LogFileTest {
             disk.bytes = in.readAllBytes();
         }
         requireSample(open(disk));
+
+        append(open(disk), 4, "later");
+        disk.bytes = Arrays.copyOf(disk.bytes, disk.bytes.length - 1);
+        assertThatIOException().as("it has got a mark").isThrownBy(() -> open(disk));
     }
 
     @Test

@@ -6,9 +6,14 @@ import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,9 @@ class LogSimulationTest {
         NONE,
         EMPTY_DISK,
         OLD_COPY,
+        DAMAGED_LOG,
+        DAMAGED_TABLE,
+        OTHER_STATE,
         LOST_MACHINE,
         NEWCOMER,
         FORM_ALONE,
@@ -66,16 +74,21 @@ class LogSimulationTest {
                         .toList());
         Map<Machine, Runnable> copies = new HashMap<>();
         world.cores().forEach(core -> copies.put(core, core.disk.copy()));
+        Set<Machine> harmed = new HashSet<>();
         for (int round = 0; round < 2; round++) {
             // The others learn from a reply to a heartbeat how far a disk is.
             world.run(2_100);
             happen(world, world.any(List.of(Event.values())), copies);
+            world.machines.stream().filter(one -> !one.disk.setAside.isEmpty()).forEach(harmed::add);
             disturb(world);
             if (world.random.nextInt(3) == 0) {
                 world.healWithout(world.any(world.ours()));
             }
             world.heal();
             requireQuiet(world);
+            world.machines.forEach(one -> assertThat(one.disk.setAside)
+                    .as("only damage is set aside")
+                    .hasSizeLessThanOrEqualTo(harmed.contains(one) ? 2 : 0));
             world.checks.endExcuses();
         }
         return world;
@@ -106,7 +119,47 @@ class LogSimulationTest {
             world.run(100);
         } else if (cores.size() >= 3 && event == Event.LOST_MACHINE) {
             lose(world, victim);
+        } else if (cores.size() >= 3 && event == Event.DAMAGED_LOG) {
+            int before = victim.disk.setAside.size();
+            victim.restartWith(() -> damage(victim.disk, world.random));
+            assertThat(victim.disk.setAside).hasSize(before + 1);
+        } else if (event == Event.DAMAGED_TABLE) {
+            world.ours().stream().filter(one -> !one.core).forEach(edge -> edge.disk.clientTables.findDamage());
+            if (cores.size() >= 3 && victim.disk.tables.findDamage()) {
+                world.checks.excuse(victim.name);
+                world.require(
+                        world.runUntil(3_000, () -> victim.disk.tables.damage().isEmpty()), "the damage stays");
+            }
+        } else if (cores.size() >= 3 && event == Event.OTHER_STATE) {
+            world.checks.excuse(victim.name);
+            int before = victim.disk.setAside.size();
+            victim.server()
+                    .tables()
+                    .orElseThrow()
+                    .writable(Change.UNFOLLOWED + "stray")
+                    .put(new byte[] {1}, new byte[] {1});
+            world.any(world.ours())
+                    .run()
+                    .client
+                    .write(
+                            Command.of(List.of(Housekeeping.thoroughComparison("" + world.nextNumber()))),
+                            Duration.ofSeconds(5));
+            world.require(
+                    world.runUntil(5_000, () -> victim.disk.setAside.size() > before), "the difference is not found");
         }
+    }
+
+    private static void damage(MemoryDisk disk, Random random) {
+        int at = random.nextInt(disk.bytes.length);
+        byte[] bytes = disk.bytes.clone();
+        switch (random.nextInt(5)) {
+            case 0 -> bytes[at] ^= 1;
+            case 1 -> Arrays.fill(bytes, at, bytes.length, (byte) 0x55);
+            case 2 -> bytes = Arrays.copyOf(bytes, at);
+            case 3 -> bytes = new byte[0];
+            default -> disk.mark = Optional.of(new byte[30]);
+        }
+        disk.bytes = bytes;
     }
 
     private static void lose(World world, Machine victim) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -215,11 +216,15 @@ class LogStoriesTest {
                     stranger.found();
                     world.run(LONG_MILLIS);
                     byte[] own = stranger.disk.bytes;
+                    Optional<byte[]> mark = stranger.disk.mark;
                     stranger.crash();
                     world.machines.remove(stranger);
                     // Even as a member.
                     Machine member = world.add("member", true, World.REALM);
-                    member.restartWith(() -> member.disk.bytes = own);
+                    member.restartWith(() -> {
+                        member.disk.bytes = own;
+                        member.disk.mark = mark;
+                    });
                     await(world, () -> member.status().strangers().size() == 3);
                     world.run(LONG_MILLIS);
                     assertThat(world.cores().get(0).voters()).containsExactly("core0", "core1", "core2");

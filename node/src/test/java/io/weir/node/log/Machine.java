@@ -23,6 +23,7 @@ final class Machine {
 
     final MemoryDisk disk;
     String address;
+    private String cluster = "";
     private final World world;
     private @Nullable Run run;
 
@@ -63,7 +64,7 @@ final class Machine {
         if (!runs()) {
             world.trace(name + " starts at " + address);
             disk.powered = true;
-            core = world.roles == null ? core : disk.bytes.length > 0;
+            core = world.roles == null ? core : disk.exists();
             run = new Run();
             run.begin();
         }
@@ -258,6 +259,16 @@ final class Machine {
         }
 
         @Override
+        public String rememberedCluster() {
+            return world.cores().size() > 1 && realm.equals(World.REALM) ? cluster : "";
+        }
+
+        @Override
+        public void distrust() {
+            client.distrust();
+        }
+
+        @Override
         public Map<Long, String> members() {
             return members;
         }
@@ -322,6 +333,7 @@ final class Machine {
         @Override
         public void moved(Position next) {
             world.checks.moved(this, next);
+            cluster = next.history().cluster();
             position = next;
         }
 

@@ -2,9 +2,12 @@ package io.weir.node.log;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,9 @@ final class MemoryDisk implements LogDisk {
     final MemoryTables clientTables = new MemoryTables(this);
 
     byte[] bytes = {};
+    Optional<byte[]> mark = Optional.empty();
+    byte[] cut = {};
+    final List<String> setAside = new ArrayList<>();
     int copies;
     boolean full;
     boolean powered = true;
@@ -36,16 +42,60 @@ final class MemoryDisk implements LogDisk {
     /** What puts this disk back as it is now. */
     Runnable copy() {
         byte[] saved = bytes;
+        Optional<byte[]> savedMark = mark;
         Runnable savedTables = tables.copy();
         return () -> {
             bytes = saved;
+            mark = savedMark;
             savedTables.run();
         };
     }
 
     void erase() {
         bytes = new byte[0];
+        mark = Optional.empty();
         tables.retain(List.of());
+    }
+
+    @Override
+    public boolean exists() {
+        return bytes.length > 0 || mark.isPresent() || !tables.bases().isEmpty();
+    }
+
+    @Override
+    public Optional<byte[]> readMark() {
+        return mark;
+    }
+
+    @Override
+    public void writeMark(byte[] next) throws IOException {
+        writeAtomically(() -> mark = Optional.of(next));
+    }
+
+    @Override
+    public String markName() {
+        return "the mark";
+    }
+
+    @Override
+    public String keepEnd(long offset) {
+        cut = read(offset, bytes.length);
+        return "memory";
+    }
+
+    @Override
+    public void setAside(String reason, boolean withTables) throws IOException {
+        writeAtomically(() -> {
+            setAside.add(reason);
+            if (withTables) {
+                tables.retain(List.of());
+            }
+        });
+    }
+
+    @Override
+    public String remedy() {
+        return "Recover it";
     }
 
     @Override
@@ -61,6 +111,14 @@ final class MemoryDisk implements LogDisk {
     @Override
     public void append(byte[] added) throws IOException {
         requirePower();
+        if (powerFailure != null && !full && random.nextInt(3) == 0) {
+            // It fails while the mark is written.
+            bytes = ByteBuffer.allocate(bytes.length + added.length)
+                    .put(bytes)
+                    .put(added)
+                    .array();
+            return;
+        }
         int start = bytes.length;
         boolean torn = full || powerFailure != null;
         int length = torn ? random.nextInt(added.length + 1) : added.length;

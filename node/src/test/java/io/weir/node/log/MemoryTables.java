@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
@@ -19,6 +22,8 @@ final class MemoryTables implements TableDisk {
     private final ByteArrayOutputStream arriving = new ByteArrayOutputStream();
     int memoryBytes = 1_500;
     int received;
+    private Runnable onDamage = () -> {};
+    private final Map<List<String>, Stored> loans = new HashMap<>();
     Executor worker = Runnable::run;
 
     MemoryTables(MemoryDisk disk) {
@@ -29,6 +34,7 @@ final class MemoryTables implements TableDisk {
         private final String table;
         private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
         private Position position = Position.NONE;
+        private boolean damaged;
 
         Stored(String table) {
             this.table = table;
@@ -73,16 +79,84 @@ final class MemoryTables implements TableDisk {
         }
 
         @Override
-        public Block read(long offset) {
-            byte[] all = Row.pack(scan(Row.NONE, Integer.MAX_VALUE));
-            int start = (int) Math.min(offset, all.length);
-            return new Block(
-                    table,
-                    position,
-                    offset,
-                    all.length,
-                    Arrays.copyOfRange(all, start, Math.min(all.length, start + BLOCK_BYTES)));
+        public Fixed fix() {
+            Stored copy = copy(this);
+            return new Fixed() {
+                @Override
+                public byte[] get(byte[] key) {
+                    return copy.get(key);
+                }
+
+                @Override
+                public List<Row> scan(byte[] from, int limit) {
+                    return copy.scan(from, limit);
+                }
+
+                @Override
+                public void close() {}
+            };
         }
+    }
+
+    @Override
+    public Block lend(Base base, Frame.Fetch fetch) throws IOException {
+        if (((Stored) base).damaged) {
+            throw new IOException("damaged");
+        }
+        Stored lent = loans.compute(
+                List.of(fetch.origin(), fetch.table()),
+                (key, old) -> old == null || fetch.offset() == 0 ? copy((Stored) base) : old);
+        byte[] all = Row.pack(lent.scan(Row.NONE, Integer.MAX_VALUE));
+        int start = (int) Math.min(fetch.offset(), all.length);
+        return new Block(
+                lent.table,
+                lent.position,
+                fetch.offset(),
+                all.length,
+                Arrays.copyOfRange(all, start, Math.min(all.length, start + BLOCK_BYTES)));
+    }
+
+    @Override
+    public void endLoans() {
+        loans.clear();
+    }
+
+    /** As if a read had found damage in a base. Returns whether there is one. */
+    boolean findDamage() {
+        bases.stream().findFirst().ifPresent(base -> base.damaged = true);
+        onDamage.run();
+        return !bases.isEmpty();
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return bases.stream()
+                .filter(base -> base.damaged)
+                .map(base -> base.table + " is damaged")
+                .findFirst();
+    }
+
+    @Override
+    public void onDamage(Runnable listener) {
+        onDamage = listener;
+    }
+
+    @Override
+    public void setDamagedAside() {
+        bases.removeIf(base -> base.damaged);
+    }
+
+    @Override
+    public void useChecksums() {}
+
+    @Override
+    public Optional<Position> newest(String table) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Executor reader() {
+        return worker;
     }
 
     @Override
@@ -96,7 +170,9 @@ final class MemoryTables implements TableDisk {
     }
 
     @Override
-    public void open() {}
+    public void open() {
+        setDamagedAside();
+    }
 
     @Override
     public List<Base> bases() {

@@ -2,24 +2,35 @@ package io.weir.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.Folders;
+import io.weir.node.support.Quarantine;
 import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TableFilesTest {
     private static final History HISTORY = new History("cluster", 0);
@@ -92,61 +103,170 @@ class TableFilesTest {
         return Arrays.copyOf(new byte[] {(byte) random.nextInt(), (byte) random.nextInt(2)}, 1 + random.nextInt(2));
     }
 
-    @Test
-    void aFileOfSeveralBlocksReachesAnotherNodeAndSurvivesItsRestart() throws IOException {
-        Position position = new Position(HISTORY, 7);
-        List<Row> rows = IntStream.range(0, 3_000)
+    private static List<Row> rows(int from, int to, int fill) {
+        byte[] value = new byte[1_000];
+        Arrays.fill(value, (byte) fill);
+        return IntStream.range(from, to)
                 .mapToObj(
-                        number -> new Row(ByteBuffer.allocate(4).putInt(number).array(), new byte[1_000]))
+                        number -> new Row(ByteBuffer.allocate(4).putInt(number).array(), value))
                 .toList();
-        TableDisk.Base source = open("a").create(NAME);
-        source.merge(rows, position);
-        TableFiles target = open("b");
-        TableDisk.Block block = source.read(0);
-        for (; block.end() < block.size(); block = source.read(block.end())) {
-            target.receive(block);
-            assertThat(target.bases()).isEmpty();
-        }
-        target.receive(block);
+    }
+
+    private static Position at(long index) {
+        return new Position(HISTORY, index);
+    }
+
+    private static byte[] all(Table table) {
+        return Row.pack(table.scan(Row.NONE, 10_000));
+    }
+
+    /** Returns the number of bytes. */
+    private static long fetch(TableFiles source, TableFiles target, Executable afterEachBlock) {
+        TableDisk.Base base = source.bases().get(0);
+        return assertDoesNotThrow(() -> {
+            for (long offset = 0; ; ) {
+                TableDisk.Block block = source.lend(
+                        base,
+                        new Frame.Fetch(
+                                "b", true, NAME, offset, target.newest(NAME).orElse(null)));
+                target.receive(block);
+                afterEachBlock.execute();
+                offset = block.end();
+                if (offset == block.size()) {
+                    return offset;
+                }
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBaseOfSeveralBlocksReachesAnotherNodeAndSurvivesItsRestart(boolean checksums) throws IOException {
+        TableFiles source = open("a", checksums);
+        source.create(NAME).merge(rows(0, 3_000, 1), at(7));
+        TableFiles target = open("b", false);
+        assertThat(fetch(source, target, () -> {})).isGreaterThan(3_000_000);
         target.close();
 
-        TableDisk.Base copy = open("b").bases().get(0);
-        assertThat(block.offset()).isPositive();
-        assertThat(copy.position()).isEqualTo(position);
-        assertThat(Row.pack(copy.scan(Row.NONE, 5_000))).isEqualTo(Row.pack(rows));
+        TableDisk.Base copy = open("b", false).bases().get(0);
+        assertThat(copy.position()).isEqualTo(at(7));
+        assertThat(all(copy)).isEqualTo(Row.pack(rows(0, 3_000, 1)));
+    }
+
+    @Test
+    void aNodeGetsAFixedCopyWhileTheBaseChangesAndThenOnlyTheChanges() throws IOException {
+        TableFiles source = open("a");
+        TableDisk.Base base = source.create(NAME);
+        base.merge(rows(0, 3_000, 1), at(7));
+        TableFiles target = open("b");
+        fetch(
+                source,
+                target,
+                () -> base.merge(
+                        List.of(
+                                rows(5, 6, (int) base.position().index()).get(0),
+                                new Row(rows(6, 7, 0).get(0).key(), Row.NONE)),
+                        at(base.position().index() + 1)));
+        assertThat(all(target.bases().get(0))).isEqualTo(Row.pack(rows(0, 3_000, 1)));
+
+        assertThat(fetch(source, target, () -> {})).isLessThan(10_000);
+        assertThat(target.bases()).extracting(TableDisk.Base::position).containsExactly(at(7), base.position());
+        assertThat(all(target.bases().get(1))).isEqualTo(all(base));
+        source.endLoans();
+        assertThat(Folders.list(folder.resolve("a"))).hasSize(1);
+    }
+
+    @Test
+    void damageIsReportedAndNeitherReadNorLentNorAccepted() throws IOException {
+        TableFiles source = open("a");
+        TableDisk.Base base = source.create(NAME);
+        base.merge(rows(0, 500, 1), at(7));
+        TableDisk.Block block = source.lend(base, new Frame.Fetch("b", true, NAME, 0, null));
+        block.bytes()[250_000] ^= 1;
+        TableFiles target = open("b");
+        assertThatThrownBy(() -> target.receive(block)).isInstanceOf(DamagedException.class);
+        assertThat(folder.resolve("b")).isEmptyDirectory();
+
+        AtomicInteger reports = new AtomicInteger();
+        source.onDamage(reports::incrementAndGet);
+        Path file = Folders.list(folder.resolve("a/rows.1")).stream()
+                .filter(one -> one.toString().endsWith(".sst"))
+                .findFirst()
+                .orElseThrow();
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.wrap(new byte[] {0}), 250_500);
+        }
+        assertThatThrownBy(() -> source.lend(base, new Frame.Fetch("c", true, NAME, 0, null)))
+                .hasMessageContainingAll("rows.1", "checksum");
+        assertThatThrownBy(() -> rows(0, 500, 1)
+                        .forEach(row -> assertThat(base.get(row.key())).isEqualTo(row.value())))
+                .isInstanceOf(UncheckedIOException.class);
+        assertThat(reports).hasValue(1);
+
+        source.setDamagedAside();
+        assertThat(source.bases()).isEmpty();
+        assertThat(Folders.list(folder.resolve("damaged")).get(0).resolve("a/rows.1"))
+                .isNotEmptyDirectory();
+    }
+
+    @Test
+    void aFileOfTheLastReleaseGetsChecksumsUnderItsReaders() throws IOException {
+        TableFiles files = open("a", false);
+        TableDisk.Base base = files.create(NAME);
+        base.merge(rows(0, 9_000, 1), at(7));
+        TableDisk.Fixed before = base.fix();
+        files.useChecksums();
+        for (CompletableFuture<?> done = CompletableFuture.runAsync(() -> {}, files.worker()); !done.isDone(); ) {
+            assertThat(base.get(new byte[4])).hasSize(1_000);
+        }
+        base.merge(rows(0, 1, 2), at(8));
+        assertThat(all(before)).isEqualTo(Row.pack(rows(0, 9_000, 1)));
+        before.close();
+        files.close();
+
+        assertThat(Folders.list(folder.resolve("a"))).singleElement().matches(Files::isDirectory);
+        assertThat(all(open("a").bases().get(0)))
+                .isEqualTo(Row.pack(Stream.concat(rows(0, 1, 2).stream(), rows(1, 9_000, 1).stream())
+                        .toList()));
+    }
+
+    @Test
+    void aFileOfTheLastReleaseWithoutItsEndIsDamaged() throws IOException {
+        TableFiles files = open("a", false);
+        files.create(NAME).merge(rows(0, 3_000, 1), at(7));
+        files.close();
+        try (FileChannel channel = FileChannel.open(folder.resolve("a/rows.1"), StandardOpenOption.WRITE)) {
+            channel.truncate(channel.size() - 160 * 1024);
+        }
+        assertThat(open("a").damage())
+                .hasValueSatisfying(text -> assertThat(text).contains("rows.1", "its end is missing"));
     }
 
     @Test
     void aBaseThatIsNotRetainedLosesItsFilesAndCanStillBeRead() throws IOException {
         TableFiles files = open("a");
         TableDisk.Base base = files.create(NAME);
-        base.merge(List.of(new Row(new byte[] {1}, new byte[] {2})), new Position(HISTORY, 1));
+        base.merge(List.of(new Row(new byte[] {1}, new byte[] {2})), at(1));
         files.retain(List.of());
         CompletableFuture.runAsync(() -> {}, files.worker()).join();
-
         assertThat(folder.resolve("a")).isEmptyDirectory();
         assertThat(base.get(new byte[] {1})).containsExactly(2);
+
         files.close();
-        assertThat(base.get(new byte[] {1})).isEmpty();
-    }
-
-    @Test
-    void aLogWhoseTableIsMissingNamesTheRemedy() throws IOException {
-        Tables.Saved saved = new Tables.Saved(Map.of(NAME, new Position(HISTORY, 1)), List.of());
-        LogState.Piece piece = new LogState.Piece(1, List.of(), List.of(), List.of(), saved);
-        LogFile.found(new FileDisk(folder), HISTORY, new VoterId("id", "name"), List.of(piece));
-        Files.write(Files.createDirectory(folder.resolve("log/tables")).resolve("rows.1"), new byte[10_000]);
-        FileDisk disk = new FileDisk(folder);
-        disk.tables().open();
-
-        assertThatThrownBy(() -> LogFile.open(disk))
-                .hasMessageContainingAll("the table rows", "missing, damaged", "remove the data directory");
+        assertThatThrownBy(() -> base.get(new byte[] {1})).hasMessageContaining("is closed");
     }
 
     private TableFiles open(String name) throws IOException {
-        TableFiles files = new TableFiles(folder.resolve(name), 1 << 20);
+        return open(name, true);
+    }
+
+    private TableFiles open(String name, boolean checksums) throws IOException {
+        TableFiles files = new TableFiles(folder.resolve(name), 1 << 20, new Quarantine(folder));
         opened.add(files);
         files.open();
+        if (checksums) {
+            files.useChecksums();
+        }
         return files;
     }
 }

@@ -197,7 +197,7 @@ public final class InProcessCluster implements AutoCloseable {
         names.put(address, name);
         CoreLog log = CoreLog.get(system);
         logs.add(log);
-        log.start(name, directory.resolve("log-of-" + name), () -> CompletableFuture.completedFuture(List.of()))
+        log.start(name, directory.resolve("log-of-" + name), "", () -> CompletableFuture.completedFuture(List.of()))
                 .join();
         Founding.start(system);
         beforeJoining.accept(system);
