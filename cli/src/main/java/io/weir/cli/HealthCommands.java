@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.ZipEntry;
@@ -50,6 +52,9 @@ final class HealthCommands {
             "protocols",
             "zone");
 
+    private static final int QUICK_POLLS = 10;
+    private static final int MAX_SILENT_POLLS = 3;
+
     private HealthCommands() {}
 
     static List<Command> all() {
@@ -65,6 +70,12 @@ final class HealthCommands {
                         "",
                         "Checks ports, clocks, DNS, TLS between nodes, file limits and disk of all nodes, and lists their periodic work.\nExit status: 0 all pass, 1 some do not, 2 error.",
                         HealthCommands::doctor,
+                        new Command.Option(
+                                "--verify",
+                                "instead, have each node read all that it stores, and the voters compare their state"),
+                        new Command.Option(
+                                "--data-dir DIR",
+                                "with --verify: read the directory of a stopped node; needs no cluster"),
                         Command.OUTPUT),
                 new Command(
                         "debug bundle",
@@ -115,7 +126,34 @@ final class HealthCommands {
         return problems.isEmpty() ? 0 : 1;
     }
 
+    private static int verify(Invocation call) {
+        JsonNode latest = call.api().send("POST", "/v1/verifications");
+        String path = Api.path("verifications", Json.text(latest, "id"));
+        // A node that is too busy to reply may still be reading.
+        for (int polls = 0, silent = 0;
+                latest.path("running").asBoolean() || !latest.path("missing").isEmpty() && silent++ < MAX_SILENT_POLLS;
+                polls++) {
+            if (polls == QUICK_POLLS) {
+                call.terminal().note("The nodes are reading their files. This can take minutes.");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(polls < QUICK_POLLS ? 200 : 1_000));
+            latest = call.api().get(path);
+        }
+        JsonNode report = latest;
+        List<JsonNode> checks = Json.list(report.path("checks"));
+        Predicate<JsonNode> bad = check -> !Json.text(check, "status").matches("ok|skipped");
+        int incomplete =
+                call.show(report, () -> new Table("node part status files bytes detail").print(call, checks, bad));
+        return checks.stream().anyMatch(bad) ? 1 : incomplete;
+    }
+
     private static int doctor(Invocation call) {
+        if (call.has("data-dir")) {
+            throw call.usage("--data-dir needs no cluster: weir doctor --verify --data-dir DIR");
+        }
+        if (call.has("verify")) {
+            return verify(call);
+        }
         JsonNode report = call.api().get("/v1/diagnostics");
         List<JsonNode> checks = Json.list(report.path("checks"));
         Predicate<JsonNode> bad = check -> !Json.text(check, "status").equals("ok");

@@ -245,7 +245,7 @@ final class TrafficCommands {
                 noteMerged(call);
             }
             csv.header("Weir-Crashes").ifPresent(crashes -> noteCrashes(call, crashes));
-            return call.warn(gaps(csv));
+            return Math.max(noteLost(call, csv.header("Weir-Lost").orElse("0")), call.warn(gaps(csv)));
         }
         JsonNode report = call.api().get(target);
         noteCrashes(call, report);
@@ -257,7 +257,7 @@ final class TrafficCommands {
                     .note("warning: release 0.2.0 counted " + Json.text(report, "total/unclassified")
                             + " of the requests, which are missing from forwarded, denied and cost");
         }
-        return call.show(report, () -> {
+        int status = call.show(report, () -> {
             new Table((call.has("step") ? "time " : "") + keys(by) + "REQUESTS=figures/requests "
                             + FIGURES.replace(" |", OUTCOMES + " |")
                             + " CACHED=figures/cached UNROUTED=figures/unrouted last")
@@ -266,6 +266,18 @@ final class TrafficCommands {
                     .note(Json.text(report, "total/requests") + " requests from " + Json.text(report, "from") + " to "
                             + Json.text(report, "to"));
         });
+        return Math.max(noteLost(call, report.path("lost").asText("0")), status);
+    }
+
+    /** Returns the exit status. */
+    private static int noteLost(Invocation call, String requests) {
+        if (requests.equals("0")) {
+            return 0;
+        }
+        call.terminal()
+                .note("warning: the figures are too low: damaged files had " + requests
+                        + " of all requests of this period");
+        return 1;
     }
 
     static void noteCrashes(Invocation call, JsonNode report) {
@@ -283,7 +295,11 @@ final class TrafficCommands {
     }
 
     private static void noteCrashes(Invocation call, String crashes) {
-        call.terminal().note("warning: a crash may have lost some seconds of requests: " + crashes);
+        call.terminal()
+                .note((crashes.contains("(damaged-disk)")
+                                ? "warning: requests are missing: "
+                                : "warning: a crash may have lost some seconds of requests: ")
+                        + crashes);
     }
 
     /** The fields {@code missing} and {@code unknown} of a response that has them in headers. */

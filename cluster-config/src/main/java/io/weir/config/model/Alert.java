@@ -26,7 +26,8 @@ public record Alert(String name, Condition when, String description, int minRequ
         UNHEALTHY,
         EXPIRY,
         SPEND,
-        TOKENS
+        TOKENS,
+        STORAGE
     }
 
     /** What the name in a condition refers to. */

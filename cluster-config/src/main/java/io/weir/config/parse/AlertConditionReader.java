@@ -78,6 +78,10 @@ final class AlertConditionReader {
     }
 
     private Scope scope(Signal signal, String written, String subject) {
+        if (signal == Signal.STORAGE) {
+            fields.mistake("when", "storage takes no name", "storage(*)");
+            return Scope.ALL;
+        }
         List<Scope> possible =
                 switch (signal) {
                     case LIMITED -> List.of(Scope.POLICY);
@@ -159,7 +163,7 @@ final class AlertConditionReader {
                                 / 1e6;
                     case ERRORS, CLIENT_ERRORS, UNHEALTHY -> number(text, "%?", "a number, or a percentage up to 100%");
                     case BUDGET -> number(text, "%", "a percentage up to 100%");
-                    case REQUESTS, BURN, LIMITED, SPEND, TOKENS -> number(text, "", "a number without a unit");
+                    case REQUESTS, BURN, LIMITED, SPEND, TOKENS, STORAGE -> number(text, "", "a number without a unit");
                 };
         return new Alert.Threshold(operator.startsWith(">"), operator.endsWith("="), value, text.endsWith("%"));
     }
@@ -180,7 +184,7 @@ final class AlertConditionReader {
                 default -> Duration.ofMinutes(1);
             };
         }
-        if (signal == Signal.UNHEALTHY || signal == Signal.EXPIRY) {
+        if (signal == Signal.UNHEALTHY || signal == Signal.EXPIRY || signal == Signal.STORAGE) {
             fields.mistake("when", EnumNames.of(signal) + " has no window", "for instead of over");
         }
         return duration(

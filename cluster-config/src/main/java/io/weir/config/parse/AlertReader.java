@@ -59,7 +59,7 @@ final class AlertReader {
         return switch (when.signal()) {
             case ERRORS, CLIENT_ERRORS -> when.threshold().percent();
             case P50, P90, P95, P99, BURN, BUDGET -> true;
-            case REQUESTS, LIMITED, UNHEALTHY, EXPIRY, SPEND, TOKENS -> false;
+            case REQUESTS, LIMITED, UNHEALTHY, EXPIRY, SPEND, TOKENS, STORAGE -> false;
         };
     }
 

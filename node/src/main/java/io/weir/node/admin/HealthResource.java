@@ -58,7 +58,11 @@ final class HealthResource {
     CompletionStage<HttpResponse> serveEarly(HttpRequest request) {
         return serve(
                 request,
-                new Problem(503, "starting", "The node is starting", READY + " lists what the node is waiting for."));
+                new Problem(
+                        503,
+                        "starting",
+                        "The node is starting",
+                        "Waiting for: " + String.join("; ", waitingFor()) + "."));
     }
 
     private CompletionStage<HttpResponse> serve(HttpRequest request, Problem otherwise) {

@@ -9,6 +9,7 @@ import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.usage.SpendReports;
 import io.weir.protocol.admin.SpendReport;
+import io.weir.protocol.admin.StatusReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -32,6 +33,9 @@ public final class AlertSignals {
     /** A burn rate must also hold in this part of its window, so that the alert ends soon after the errors do. */
     private static final int SHORT_WINDOW_DIVISOR = 12;
 
+    /** Each reading calls all nodes. */
+    private static final Duration STORAGE_INTERVAL = Duration.ofSeconds(10);
+
     private static final int MAX_NAMED = 3;
     private static final int TIMEOUT_SECONDS = 10;
 
@@ -47,8 +51,11 @@ public final class AlertSignals {
     private final BiFunction<String, Duration, CompletionStage<Denials>> limited;
     private final Supplier<List<EndpointHealth>> endpoints;
     private final Supplier<Map<String, Double>> daysLeft;
+    private final Supplier<CompletionStage<List<StatusReport.Finding>>> storage;
     private final InstantSource clock;
     private final Map<Period, Cached> cache = new HashMap<>();
+    private List<StatusReport.Finding> storageProblems = List.of();
+    private Instant storageRead = Instant.MIN;
 
     public AlertSignals(
             ClusterUsage usage,
@@ -56,12 +63,14 @@ public final class AlertSignals {
             BiFunction<String, Duration, CompletionStage<Denials>> limited,
             Supplier<List<EndpointHealth>> endpoints,
             Supplier<Map<String, Double>> daysLeft,
+            Supplier<CompletionStage<List<StatusReport.Finding>>> storage,
             InstantSource clock) {
         this.usage = usage;
         this.spending = spending;
         this.limited = limited;
         this.endpoints = endpoints;
         this.daysLeft = daysLeft;
+        this.storage = storage;
         this.clock = clock;
     }
 
@@ -97,7 +106,22 @@ public final class AlertSignals {
             case SPEND, TOKENS -> spent(when);
             case UNHEALTHY -> unhealthy(when);
             case EXPIRY -> expiry(when);
+            case STORAGE -> storage(when);
         };
+    }
+
+    private Reading storage(Condition when) {
+        Instant now = clock.instant();
+        if (now.isAfter(storageRead.plus(STORAGE_INTERVAL)) || now.isBefore(storageRead)) {
+            storageProblems = await(storage.get());
+            storageRead = now;
+        }
+        List<String> states = storageProblems.stream()
+                .map(problem -> problem.name() + " (" + problem.text().split(":", 2)[0] + ")")
+                .toList();
+        return new Reading(
+                when.threshold().isMetBy(states.size()),
+                states.size() + (states.size() == 1 ? " problem" : " problems") + names(": ", states));
     }
 
     private Reading spent(Condition when) {

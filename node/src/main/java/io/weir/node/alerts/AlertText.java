@@ -48,6 +48,7 @@ final class AlertText {
             case SPEND -> above ? "spends too much" : other;
             case TOKENS -> above ? "uses too many tokens" : other;
             case EXPIRY -> above ? other : "expires soon";
+            case STORAGE -> above ? "has problems with its files" : other;
         };
     }
 
@@ -100,6 +101,7 @@ final class AlertText {
                             case P50, P90, P95, P99 -> "usage?sort=p99";
                             case SPEND, TOKENS -> "spending";
                             case REQUESTS -> "usage";
+                            case STORAGE -> "nodes";
                             case ERRORS, CLIENT_ERRORS, BURN, BUDGET -> "errors";
                         };
                 };

@@ -17,6 +17,7 @@ import io.weir.node.membership.Membership;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Snapshots;
+import io.weir.node.storage.ClusterStorage;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.upgrade.OldAlerts;
 import io.weir.node.usage.ClusterUsage;
@@ -127,8 +128,14 @@ public final class AlertWiring {
             HealthService health,
             NodeCertificates certificates) {
         InstantSource clock = InstantSource.system();
-        AlertSignals signals =
-                new AlertSignals(usage, spending, errors::limited, health::endpoints, certificates::daysLeft, clock);
+        AlertSignals signals = new AlertSignals(
+                usage,
+                spending,
+                errors::limited,
+                health::endpoints,
+                certificates::daysLeft,
+                () -> ClusterStorage.problems(calls),
+                clock);
         ClusterAlerts alerts = new ClusterAlerts(states, calls, () -> rules(config), signals::read, sender, clock);
         Runnable rulesChanged = alerts.start();
         snapshots.onActivate(snapshot -> rulesChanged.run());

@@ -54,6 +54,8 @@ import io.weir.node.status.DiagnosticsResource;
 import io.weir.node.status.LoadResource;
 import io.weir.node.status.NodeFigures;
 import io.weir.node.status.StatusResource;
+import io.weir.node.storage.ClusterStorage;
+import io.weir.node.storage.VerificationResource;
 import io.weir.node.telemetry.LogResource;
 import io.weir.node.tokens.TokenResource;
 import io.weir.node.usage.ClusterUsage;
@@ -89,6 +91,7 @@ public record AdminResources(
         ExplainService explainer,
         Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
         DiagnosticsResource diagnostics,
+        VerificationResource verifications,
         Supplier<NodeResources> held,
         BackupService backups,
         ConsumerStore consumers)
@@ -148,10 +151,12 @@ public record AdminResources(
                                 services.get(HoldService.class),
                                 formerRoutes,
                                 clock)
+                        .withStorage(() -> ClusterStorage.problems(calls))
                         .withCredentials(services.get(Snapshots.class))
                         .withWebhooks(services.get(EventReports.class)),
                 new EventResource(services.get(EventReports.class)),
                 diagnostics,
+                verifications,
                 new UsageResource(usage, names, clock),
                 new SpendResource(services.get(SpendReports.class), clock),
                 new LogResource(calls, recent, names, blocking),

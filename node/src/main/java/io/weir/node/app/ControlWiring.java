@@ -69,6 +69,10 @@ import io.weir.node.state.UpstreamPlan;
 import io.weir.node.status.DiagnosticsResource;
 import io.weir.node.status.NodeFigures;
 import io.weir.node.status.StatusResource;
+import io.weir.node.storage.ClusterStorage;
+import io.weir.node.storage.DataFiles;
+import io.weir.node.storage.VerificationResource;
+import io.weir.node.storage.Verifier;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
@@ -181,6 +185,7 @@ final class ControlWiring {
         telemetry.onClose(usage::close);
         alerts = new AlertWiring(settings, membership, snapshots, calls, new OutboundCalls(), telemetry);
 
+        new ClusterStorage(system, calls, settings.dataDir()).registerMetrics(telemetry);
         Voters.get(system).serve(calls);
         Voters.get(system).registerMetrics(telemetry);
         SentMessages.of(system).registerMetrics(telemetry);
@@ -333,6 +338,14 @@ final class ControlWiring {
         CoreRole.onTake(
                 system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
         config.watchStartFile(settings);
+        Verifier.serve(
+                system,
+                calls,
+                settings.dataDir(),
+                DataFiles.ofRunning(
+                        settings.dataDir(),
+                        new DataFiles.Stores(
+                                membership, config, usage, alerts.errors(), audit, sessions, cache.caches())));
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
                 revocations.index().freshness(),
@@ -386,6 +399,7 @@ final class ControlWiring {
                         settings.dataDir(),
                         InstantSource.system(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
+                new VerificationResource(calls, VerificationResource.Cluster.of(system)),
                 dataPlane::resources,
                 new ClusterBackup(
                         system,

@@ -3,6 +3,7 @@ package io.weir.node.app;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.support.ChannelWriter;
+import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,6 +79,46 @@ final class DataDirectory implements AutoCloseable {
         return new DataDirectory(channel);
     }
 
+    /**
+     * Keeps nodes out of an existing directory, and changes nothing in it.
+     *
+     * @throws IOException if it is in use, or is no data directory
+     */
+    static DataDirectory openToRead(Path folder) throws IOException {
+        requireDataDirectory(folder);
+        Path file = folder.resolve(LOCK);
+        FileChannel channel = FileChannel.open(Files.exists(file) ? file : folder, StandardOpenOption.READ);
+        if (Files.exists(file) && !lock(channel, file, own -> own.tryLock(0, Long.MAX_VALUE, true))) {
+            channel.close();
+            throw new IOException(folder + " is in use by " + holder(file));
+        }
+        return new DataDirectory(channel);
+    }
+
+    /** As {@link #open}, for a command that changes the files of a stopped node. */
+    static DataDirectory openExisting(Path folder) throws IOException {
+        requireDataDirectory(folder);
+        Path own = Files.exists(folder.resolve(LOCK)) ? folder.resolve(LOCK) : folder;
+        String owner = Files.getOwner(own).getName();
+        if ("root".equals(System.getProperty("user.name")) && !owner.equals("root")) {
+            throw new IOException(folder + " belongs to " + owner
+                    + ", who could not read files of root; run the command as " + owner);
+        }
+        return open(folder);
+    }
+
+    private static void requireDataDirectory(Path folder) throws IOException {
+        List<Path> entries;
+        try {
+            entries = Folders.list(folder);
+        } catch (IOException e) {
+            throw new IOException(NamedFiles.unreadable(folder, e), e);
+        }
+        if (Stream.of("config", "log", "log-synced").map(folder::resolve).noneMatch(entries::contains)) {
+            throw new IOException(folder + " is no data directory of a node (expected its weir.node.data-dir)");
+        }
+    }
+
     /** Adds the directory to a failed start if its disk is full, because the system's error names no path. */
     static Optional<IOException> blameFullDisk(Path folder, long freeBytes, Exception failure) {
         return freeBytes < 1 << 20
@@ -92,7 +133,8 @@ final class DataDirectory implements AutoCloseable {
         Path database = folder.resolve(DATABASE);
         if (Files.notExists(database)
                 || Files.size(database) == 0
-                || Files.exists(DurableDataAge.mergedMarker(folder))) {
+                || Files.exists(DurableDataAge.mergedMarker(folder))
+                || Files.exists(DurableDataAge.mergedCopy(folder))) {
             return new DurableDataAge(now, Optional.empty());
         }
         Path contact = folder.resolve(LAST_CONTACT);

@@ -41,6 +41,8 @@ import picocli.CommandLine.Parameters;
             HashCommand.class,
             ImportCommand.class,
             Main.AuditCommand.class,
+            VerifyCommand.class,
+            RecoverCommand.class,
             DemoCommand.class,
             DemoBackendCommand.class
         })

@@ -157,6 +157,7 @@ final class WeirNode implements RejoinLoop.Node {
         DataDirectory held = DataDirectory.open(settings.dataDir());
         try {
             NativeLibraries.chooseFolder(settings.dataDir());
+            Recovery.beforeStart(settings, forced);
 
             Preload.start(this::preloadDataPlane);
             NettyInternals.check();

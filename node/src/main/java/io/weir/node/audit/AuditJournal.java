@@ -1,7 +1,11 @@
 package io.weir.node.audit;
 
 import io.weir.node.support.ChannelWriter;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.SealedFile;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -53,25 +58,146 @@ final class AuditJournal {
     }
 
     /**
-     * Opens the file for appending. Tampering is logged but not repaired, so the break stays visible. A last line that
-     * a crash left incomplete is removed.
+     * Opens the file for appending. A damaged or altered one is set aside as it is, and the chain goes on in a new one. A last line that a
+     * crash left incomplete is moved to the file {@code cut}.
      *
+     * @param file in a folder of the data directory
      * @param keep number of rotated files to retain
      */
     static AuditJournal open(Path file, long rotateBytes, int keep, ChannelWriter writer) throws IOException {
-        Files.createDirectories(file.toAbsolutePath().getParent());
-        byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-        List<String> lines = AuditLine.completeLines(content);
-        int broken = AuditLine.firstBroken(lines);
-        if (broken >= 0) {
-            LOG.error("{}: line {} was modified, or lines before it are missing", file, broken + 1);
+        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        Files.createDirectories(folder);
+        Optional<String> synced = Optional.empty();
+        try {
+            synced = synced(file);
+        } catch (DamagedException e) {
+            Quarantine.beside(folder)
+                    .setAside(
+                            mark(file).path(),
+                            e.getMessage() + ", so a loss of the last entries of " + file + " would not show");
         }
+        byte[] content;
+        try {
+            content = read(file, synced);
+        } catch (DamagedException e) {
+            Quarantine.beside(folder)
+                    .keep(
+                            e.getMessage() + "; the audit log goes on in a new file",
+                            List.of(file, mark(file).path()),
+                            List.of());
+            return new AuditJournal(file, rotateBytes, keep, writer, synced.orElse(AuditLine.INITIAL_HASH), 0);
+        }
+        List<String> lines = AuditLine.completeLines(content);
         int complete = AuditLine.completeBytes(content);
         if (complete < content.length) {
-            LOG.warn("{}: line {} was not written completely and is removed", file, lines.size() + 1);
+            LOG.warn(
+                    "{}: the write of line {} was interrupted. {}",
+                    file,
+                    lines.size() + 1,
+                    keepEnd(file, content, complete));
         }
         String last = lastHash(lines).or(() -> lastHash(aside(file, 1))).orElse(AuditLine.INITIAL_HASH);
         return new AuditJournal(file, rotateBytes, keep, writer, last, complete);
+    }
+
+    private static String keepEnd(Path file, byte[] content, int from) {
+        Path cut = file.resolveSibling("cut");
+        try {
+            PrivateFiles.replace(cut, ByteBuffer.wrap(content, from, content.length - from));
+            return "It is moved to " + cut;
+        } catch (IOException e) {
+            return "It is removed, and cannot be kept: " + e.getMessage();
+        }
+    }
+
+    /** Has the hash of an entry that was on disk. What is unreadable after that entry is an interrupted write, and before it a loss. */
+    private static SealedFile mark(Path file) {
+        return new SealedFile(file.resolveSibling("synced"), bytes -> false);
+    }
+
+    private static Optional<String> synced(Path file) throws IOException {
+        return mark(file).read().map(hash -> new String(hash, StandardCharsets.US_ASCII));
+    }
+
+    /** Verifies the complete lines, and that this entry is among them or in the file before. */
+    private static byte[] read(Path file, Optional<String> synced) throws IOException {
+        byte[] content = Files.exists(file) ? SealedFile.bytesOf(file) : new byte[0];
+        List<String> lines = AuditLine.completeLines(content);
+        int broken = AuditLine.firstBroken(lines);
+        if (broken >= 0) {
+            throw new DamagedException(
+                    file + " is damaged: line " + (broken + 1) + " was modified, or lines before it are missing");
+        }
+        if (synced.isPresent() && !has(lines, synced.get()) && !has(aside(file, 1), synced.get())) {
+            throw new DamagedException(file + " is damaged: entries after line " + lines.size() + " are missing");
+        }
+        return content;
+    }
+
+    private static boolean has(List<String> lines, String hash) {
+        return lines.stream().anyMatch(line -> line.endsWith(hash + "\"}"));
+    }
+
+    /** Reads the rotated files. They never change, so they end with a complete line. */
+    static void verifyRotated(Path file, int keep, FileCheck check) throws IOException {
+        for (int number = 1; number <= keep; number++) {
+            Path older = older(file, number);
+            check.read(older, () -> {
+                byte[] content = read(older, Optional.empty());
+                if (content.length == 0 || AuditLine.completeBytes(content) < content.length) {
+                    throw new DamagedException(older + " is damaged: its end is missing");
+                }
+            });
+        }
+    }
+
+    /** Reads the current file and its mark. Returns whether both are intact. */
+    static boolean verifyCurrent(Path file, FileCheck check) throws IOException {
+        boolean marked = check.read(mark(file).path(), () -> synced(file));
+        Optional<String> synced = marked ? synced(file) : Optional.empty();
+        if (Files.notExists(file) && synced.isPresent() && !has(aside(file, 1), synced.get())) {
+            check.found(file + " is missing");
+            return false;
+        }
+        return check.read(file, () -> read(file, synced)) && marked;
+    }
+
+    /** As {@link #verifyCurrent}. If the check has set the file aside, the chain goes on in a new one. */
+    void verify(FileCheck check) throws IOException {
+        if (!verifyCurrent(file, check)) {
+            Files.deleteIfExists(mark(file).path());
+            if (Files.notExists(file)) {
+                channel.close();
+                completeBytes = 0;
+                channel = append(file);
+            }
+        }
+    }
+
+    void verifyRotated(FileCheck check) throws IOException {
+        verifyRotated(file, keep, check);
+    }
+
+    /** Only its creation is synced: a mark that is behind is still true. It is one sector, so it is written in place. */
+    private void writeMark(String hash) {
+        byte[] content = hash.getBytes(StandardCharsets.US_ASCII);
+        SealedFile mark = mark(file);
+        try {
+            if (Files.notExists(mark.path())) {
+                mark.write(content);
+            } else {
+                byte[] seal = SealedFile.seal(ByteBuffer.wrap(content));
+                Files.write(
+                        mark.path(),
+                        ByteBuffer.allocate(seal.length + content.length)
+                                .put(seal)
+                                .put(content)
+                                .array(),
+                        StandardOpenOption.WRITE);
+            }
+        } catch (IOException e) {
+            LOG.debug("{} cannot be written", mark.path(), e);
+        }
     }
 
     private static Optional<String> lastHash(List<String> lines) {
@@ -87,7 +213,7 @@ final class AuditJournal {
     private static List<String> aside(Path file, int number) {
         try {
             Path older = older(file, number);
-            return Files.exists(older) ? Files.readAllLines(older, StandardCharsets.UTF_8) : List.of();
+            return Files.exists(older) ? AuditLine.completeLines(SealedFile.bytesOf(older)) : List.of();
         } catch (IOException e) {
             return List.of();
         }
@@ -139,9 +265,10 @@ final class AuditJournal {
                 lines.append(next.next()).append('\n');
             }
             write(lines.toString());
-            for (; count > 0; count--) {
+            for (; count > 1; count--) {
                 waiting.remove();
             }
+            writeMark(AuditLine.hash(waiting.remove()));
         }
     }
 

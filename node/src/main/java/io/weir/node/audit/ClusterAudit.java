@@ -2,6 +2,7 @@ package io.weir.node.audit;
 
 import io.weir.node.admin.AuditLog;
 import io.weir.node.cluster.SharedEntries;
+import io.weir.node.support.FileCheck;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -33,6 +34,7 @@ import scala.concurrent.ExecutionContextExecutor;
 
 /** Writes entries to this node's journal and to the {@link AuditStore} of all nodes. The journal retains them longer. Thread-safe. */
 public final class ClusterAudit implements AuditLog {
+    private static final String FILE = "audit/audit.jsonl";
     private static final long ROTATE_BYTES = 10L * 1024 * 1024;
     private static final int KEEP = 20;
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -87,8 +89,25 @@ public final class ClusterAudit implements AuditLog {
         return new ClusterAudit(
                 system,
                 nodeName,
-                AuditJournal.open(dataDir.resolve("audit/audit.jsonl"), ROTATE_BYTES, KEEP, FileChannel::write),
+                AuditJournal.open(dataDir.resolve(FILE), ROTATE_BYTES, KEEP, FileChannel::write),
                 RETRY);
+    }
+
+    /** Reads the journal of a stopped node. Blocks. */
+    public static void verify(Path dataDir, FileCheck check) throws IOException {
+        AuditJournal.verifyRotated(dataDir.resolve(FILE), KEEP, check);
+        AuditJournal.verifyCurrent(dataDir.resolve(FILE), check);
+    }
+
+    /** Reads this node's journal. Changes wait only while the current file is read. Blocks. */
+    public void verify(FileCheck check) throws IOException {
+        journal.verifyRotated(check);
+        writing.acquireUninterruptibly();
+        try {
+            journal.verify(check);
+        } finally {
+            writing.release();
+        }
     }
 
     @Override

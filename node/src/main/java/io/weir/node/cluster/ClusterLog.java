@@ -163,6 +163,11 @@ public final class ClusterLog implements Extension {
         return client.table(name);
     }
 
+    /** The files of an edge node's tables. */
+    public TableFiles tableFiles() {
+        return copies;
+    }
+
     /** See {@link LogClient#tableVersion}. */
     public long tableVersion() {
         return client.tableVersion();

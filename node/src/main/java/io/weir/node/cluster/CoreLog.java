@@ -13,6 +13,7 @@ import io.weir.node.log.Retention;
 import io.weir.node.log.TableFiles;
 import io.weir.node.support.Daemons;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -152,6 +153,26 @@ public final class CoreLog implements Extension {
         } catch (RuntimeException e) {
             result.completeExceptionally(e);
         }
+    }
+
+    /** Those of the voter. Empty on an edge node. */
+    public Optional<TableFiles> tableFiles() {
+        return tables;
+    }
+
+    /** See {@link LogServer#verify}. Finds nothing on an edge node. */
+    public CompletionStage<Optional<String>> verify() {
+        return !server.isDone()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : server.thenApplyAsync(
+                        own -> {
+                            try {
+                                return own.verify();
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
+                            }
+                        },
+                        loop::execute);
     }
 
     /** Empty until the disk has been read, and on an edge node. */

@@ -1,9 +1,14 @@
 package io.weir.node.cluster;
 
+import io.weir.node.support.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,6 +64,22 @@ public record DurableDataAge(Instant started, Optional<Instant> lastContact) {
     /** The file that exists once the log has all durable data of this node. */
     public static Path mergedMarker(Path dataDir) {
         return dataDir.resolve("log").resolve("merged");
+    }
+
+    /** A copy of the {@link #mergedMarker} beside the data that it describes. It outlasts the loss of the log's folder. */
+    public static Path mergedCopy(Path dataDir) {
+        return dataDir.resolve("durable").resolve("merged");
+    }
+
+    /** Writes the marker or its copy if only the other exists. Without them, outdated data would be merged a second time. Blocks. */
+    public static void completeMarkers(Path dataDir) throws IOException {
+        List<Path> both = List.of(mergedMarker(dataDir), mergedCopy(dataDir));
+        for (Path marker : both) {
+            if (Files.notExists(marker) && both.stream().anyMatch(Files::exists)) {
+                PrivateFiles.createFolder(Objects.requireNonNull(marker.getParent()));
+                PrivateFiles.replace(marker);
+            }
+        }
     }
 
     public String role() {

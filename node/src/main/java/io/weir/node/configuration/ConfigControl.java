@@ -5,14 +5,16 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Release;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /** This node's part in the configuration: it follows the log, and proposes changes. */
 public final class ConfigControl implements ConfigService {
+    private static final String FOLDER = "config";
     private static final Duration LIST_WAIT = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(ConfigControl.class);
 
@@ -41,6 +44,7 @@ public final class ConfigControl implements ConfigService {
     private final ConfigFollower follower;
     private final ConfigProposer proposer;
     private final AtomicBoolean proposingInitial = new AtomicBoolean();
+    private volatile Optional<StartFile> startFile = Optional.empty();
 
     private ConfigControl(
             ActorSystem<?> system, NodeCalls calls, RevisionStore store, Stager stager, boolean hasInitial)
@@ -60,13 +64,13 @@ public final class ConfigControl implements ConfigService {
      *
      * @param dataDir the history is stored in its {@code config} directory
      * @param initial proposed if the cluster has no configuration
-     * @throws IOException with a remedy, if stored data is unreadable or corrupt
+     * @throws IOException if stored data is unreadable
      */
     public static ConfigControl start(
             ActorSystem<?> system, NodeCalls calls, Path dataDir, Stager stager, Optional<Configuration> initial)
             throws IOException {
         ConfigControl control = new ConfigControl(
-                system, calls, RevisionStore.open(dataDir.resolve("config")), stager, initial.isPresent());
+                system, calls, RevisionStore.open(dataDir.resolve(FOLDER)), stager, initial.isPresent());
         control.follower.start(() -> initial.ifPresent(control::proposeInitial));
         return control;
     }
@@ -93,6 +97,10 @@ public final class ConfigControl implements ConfigService {
         HistoryCopier copier = new HistoryCopier(staging.store(), calls, blocking);
         OnDemandTask copying = Periodic.onDemandBlocking(system, "history-copy", HistoryCopier.INTERVAL, copier::poll);
         liveState.onActivate(() -> copying.wakeAfter(Duration.ZERO));
+        staging.store().onDamage(() -> follower.storeAgain().whenComplete((done, failure) -> {
+            copier.rewind();
+            copying.wakeAfter(Duration.ZERO);
+        }));
     }
 
     /** Runs the listener now and after each activation. It must not block. */
@@ -102,23 +110,48 @@ public final class ConfigControl implements ConfigService {
 
     /** Follows {@code weir.node.document}, if it is set. */
     public void watchStartFile(NodeSettings settings) {
-        settings.document()
-                .ifPresent(file -> Periodic.startBlocking(
-                        system, "start-file", WatchedFiles.INTERVAL, new StartFile(file, settings, this)::poll));
+        startFile = settings.document()
+                .map(file -> new StartFile(
+                        file, settings, this, () -> Members.of(system).allAtLeast(Release.V0_5_0)));
+        startFile.ifPresent(file -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, file::poll));
     }
 
-    /** The revision that was last live on this node. Blocks. */
+    /**
+     * The revision that was last live on this node. Blocks.
+     *
+     * @throws DamagedException and changes nothing
+     */
     public static LoggedRevision storedRevision(Path dataDir) throws IOException {
-        return RevisionStore.open(dataDir.resolve("config"))
-                .live()
-                .map(live -> new LoggedRevision(live.mark(), live.text()))
-                .orElse(LoggedRevision.NONE);
+        return logged(RevisionStore.readLive(dataDir.resolve(FOLDER)));
     }
 
-    /** Whether the data directory has a live revision. Blocks. */
+    /** As {@link #storedRevision}; if that is damaged, the latest intact one. */
+    public static LoggedRevision salvagedRevision(Path dataDir) throws IOException {
+        return logged(RevisionStore.salvage(dataDir.resolve(FOLDER)));
+    }
+
+    private static LoggedRevision logged(Optional<RevisionStore.Stored> stored) {
+        return stored.map(live -> new LoggedRevision(live.mark(), live.text())).orElse(LoggedRevision.NONE);
+    }
+
+    /** Whether the data directory has a revision, intact or not. Blocks. */
     public static boolean hasStoredRevision(Path dataDir) throws IOException {
-        Path folder = dataDir.resolve("config");
-        return Files.isDirectory(folder) && RevisionStore.open(folder).state().live() > 0;
+        return !RevisionStore.files(dataDir.resolve(FOLDER)).isEmpty();
+    }
+
+    /** Reads the files of a stopped node. Blocks. */
+    public static void verify(Path dataDir, FileCheck check) throws IOException {
+        RevisionStore.verify(dataDir.resolve(FOLDER), check);
+        StartFile.verify(dataDir, check);
+    }
+
+    /** Reads this node's files, and gets the content of damaged ones again. Blocks. */
+    public void verify(FileCheck check) throws IOException {
+        staging.store().verify(check);
+        Optional<StartFile> file = startFile;
+        if (file.isPresent()) {
+            file.get().verify(check);
+        }
     }
 
     @Override

@@ -126,6 +126,14 @@ final class ConfigFollower {
         });
     }
 
+    /** Writes the live revision to the disk again, after damage. */
+    CompletionStage<?> storeAgain() {
+        return step(() -> {
+            stored = ConfigMark.NONE;
+            return following ? activate() : CompletableFuture.<Void>completedFuture(null);
+        });
+    }
+
     LoggedRevision logged() {
         return logged;
     }

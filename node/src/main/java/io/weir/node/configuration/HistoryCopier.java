@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,8 @@ final class HistoryCopier {
     /** The live revision for which nothing more can be copied. */
     private ConfigMark completed = ConfigMark.NONE;
 
+    private final AtomicBoolean hasGaps = new AtomicBoolean();
+
     HistoryCopier(RevisionStore store, NodeCalls calls, Executor blocking) {
         this.store = store;
         this.calls = calls;
@@ -41,9 +44,14 @@ final class HistoryCopier {
         }
     }
 
+    /** Any thread. Makes the next poll look at the whole history. */
+    void rewind() {
+        hasGaps.set(true);
+    }
+
     /** Blocks. Returns whether it has to be repeated. */
     boolean poll() {
-        ConfigMark before = completed;
+        ConfigMark before = hasGaps.getAndSet(false) ? ConfigMark.NONE : completed;
         ConfigMark live = store.liveMark();
         completed = live;
         if (live.same(before) || live.follows(before)) {

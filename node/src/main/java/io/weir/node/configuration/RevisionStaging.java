@@ -65,8 +65,7 @@ final class RevisionStaging {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        ConfigMark live =
-                                store.live().map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
+                        ConfigMark live = store.liveMark();
                         return RevisionStore.ancestors(store.kept(), live);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);

@@ -4,15 +4,20 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.admin.ConfigService.Revision;
 import io.weir.node.admin.ConfigService.RevisionState;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
+import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.SealedFile;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -24,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,19 +46,24 @@ final class RevisionStore {
     private static final int HASH_CHARACTERS = 64;
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String STATE = "state";
     private static final String REVISION = "revision-";
     private static final String APART = "apart-";
     private static final Pattern ID = Pattern.compile("\\d{1,18}(-[0-9a-f]{8})?");
     private static final Logger LOG = LoggerFactory.getLogger(RevisionStore.class);
 
     private final Path directory;
+    private final Map<Path, ConfigMark> marks = new ConcurrentHashMap<>();
     private volatile State state;
+    private volatile Runnable onDamage = () -> {};
 
     /**
      * @param candidate 0 if none
      * @param highest the highest number that must not be reused
      */
-    record State(long live, long candidate, long highest) {}
+    record State(long live, long candidate, long highest) {
+        static final State NONE = new State(0, 0, 0);
+    }
 
     /** @param text the configuration as it was submitted */
     record Stored(ConfigMark mark, String text) {}
@@ -62,31 +73,120 @@ final class RevisionStore {
         this.state = state;
     }
 
-    /** @throws IOException also for a corrupt file, naming it and the remedy */
+    /**
+     * Sets a damaged state or live revision aside. The store then has no live revision until it gets that of the log.
+     *
+     * @param directory in the data directory
+     */
     static RevisionStore open(Path directory) throws IOException {
         Files.createDirectories(directory);
-        Path file = directory.resolve("state");
-        State state = Files.exists(file) ? JSON.readValue(unseal(file), State.class) : new State(0, 0, 0);
-        RevisionStore store = new RevisionStore(directory, state);
+        RevisionStore store = new RevisionStore(directory, State.NONE);
+        try {
+            store.state = readState(directory);
+        } catch (DamagedException e) {
+            store.setAside(directory.resolve(STATE), e);
+        }
+        Path live = store.file(store.state.live());
+        if (store.state.live() > 0 && Files.notExists(live)) {
+            store.setAside(live, new DamagedException(live + " is missing"));
+        }
         store.live();
         return store;
+    }
+
+    private static State readState(Path directory) throws IOException {
+        Path file = directory.resolve(STATE);
+        return Files.exists(file) ? JSON.readValue(unseal(file), State.class) : State.NONE;
+    }
+
+    /** The live revision in a directory. Changes nothing. */
+    static Optional<Stored> readLive(Path directory) throws IOException {
+        long live = readState(directory).live();
+        return live == 0 ? Optional.empty() : Optional.of(readRequired(directory.resolve(REVISION + live)));
+    }
+
+    /** The live revision or, if it or the state is damaged, the intact one with the highest number. Changes nothing. */
+    static Optional<Stored> salvage(Path directory) throws IOException {
+        try {
+            Optional<Stored> live = readLive(directory);
+            if (live.isPresent()) {
+                return live;
+            }
+        } catch (DamagedException e) {
+            LOG.warn("{}; the latest intact revision is used", e.getMessage());
+        }
+        List<Path> newestFirst = files(directory).stream()
+                .filter(file -> file.getFileName().toString().startsWith(REVISION))
+                .sorted(Comparator.comparingLong(RevisionStore::number).reversed())
+                .toList();
+        for (Path file : newestFirst) {
+            try {
+                return Optional.of(read(file));
+            } catch (DamagedException e) {
+                LOG.debug("a revision is skipped", e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Those of revisions, intact or not. */
+    static List<Path> files(Path directory) throws IOException {
+        return Folders.list(directory).stream()
+                .filter(file -> file.getFileName().toString().matches("(revision|apart)-" + ID.pattern())
+                        && Files.isRegularFile(file))
+                .toList();
+    }
+
+    /** Reads all files. Returns whether they are intact. */
+    static boolean verify(Path directory, FileCheck check) throws IOException {
+        boolean intact = check.read(directory.resolve(STATE), () -> readState(directory));
+        long live = intact ? readState(directory).live() : 0;
+        if (live > 0 && Files.notExists(directory.resolve(REVISION + live))) {
+            check.found(directory.resolve(REVISION + live) + " is missing");
+            intact = false;
+        }
+        for (Path file : files(directory)) {
+            intact &= check.read(file, () -> read(file));
+        }
+        return intact;
+    }
+
+    void verify(FileCheck check) throws IOException {
+        if (!verify(directory, check)) {
+            onDamage.run();
+        }
+    }
+
+    /** The listener runs when a file has been set aside. It has to store the live revision again, and copy the earlier ones. */
+    void onDamage(Runnable listener) {
+        onDamage = listener;
+    }
+
+    private void setAside(Path file, DamagedException damage) {
+        Quarantine.beside(directory)
+                .setAside(file, damage.getMessage() + "; it is fetched again if the log or another node has it");
+        // If it cannot be moved, the listener would find it again and again.
+        if (Files.notExists(file)) {
+            onDamage.run();
+        }
     }
 
     State state() {
         return state;
     }
 
+    /** Empty also while it is damaged. */
     Optional<Stored> live() throws IOException {
-        return state.live() == 0 ? Optional.empty() : Optional.of(read(state.live()));
+        return state.live() == 0 ? Optional.empty() : readIntact(file(state.live()));
     }
 
-    /** Does not read the text. */
     ConfigMark liveMark() {
         return readMark(file(state.live())).orElse(ConfigMark.NONE);
     }
 
     Stored read(long number) throws IOException {
-        return read(file(number));
+        return readIntact(file(number))
+                .orElseThrow(() -> new NoSuchFileException(file(number).toString()));
     }
 
     /** Reads a revision by its id from {@link #kept}; empty if there is none. */
@@ -95,7 +195,7 @@ final class RevisionStore {
             return Optional.empty();
         }
         Path file = directory.resolve((id.indexOf('-') < 0 ? REVISION : APART) + id);
-        return Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
+        return readIntact(file);
     }
 
     /** The stored revisions that were once live, by id. */
@@ -112,13 +212,23 @@ final class RevisionStore {
         return kept;
     }
 
-    /** Reads an earlier revision; empty if corrupt, which is fatal only for the live one. */
-    private static Optional<Stored> readWhole(Path file) {
+    /** Empty if there is no such file, or if it was damaged and is set aside. */
+    private Optional<Stored> readIntact(Path file) throws IOException {
         try {
             return Optional.of(read(file));
-        } catch (IOException e) {
-            LOG.warn("{} cannot be read and is skipped", file);
+        } catch (NoSuchFileException e) {
             return Optional.empty();
+        } catch (DamagedException e) {
+            setAside(file, e);
+            return Optional.empty();
+        }
+    }
+
+    private static Stored readRequired(Path file) throws IOException {
+        try {
+            return read(file);
+        } catch (NoSuchFileException e) {
+            throw new DamagedException(file + " is missing");
         }
     }
 
@@ -142,15 +252,17 @@ final class RevisionStore {
         }
     }
 
-    /** Skips the text, which may have megabytes. Empty if the file is corrupt or has just been deleted. */
-    private static Optional<ConfigMark> readMark(Path file) {
-        try (BufferedReader lines = Files.newBufferedReader(file)) {
-            lines.readLine(); // the checksum
-            return Optional.of(mark(Objects.requireNonNullElse(lines.readLine(), "")));
-        } catch (IOException e) {
-            if (Files.exists(file)) {
-                LOG.warn("{} cannot be read and is skipped", file);
+    /** A text may have megabytes, so a file is verified only once. Empty if it is damaged or has just been deleted. */
+    private Optional<ConfigMark> readMark(Path file) {
+        try {
+            Optional<ConfigMark> mark = Optional.ofNullable(marks.get(file));
+            if (mark.isEmpty() || Files.notExists(file)) {
+                mark = readIntact(file).map(Stored::mark);
+                mark.ifPresent(read -> marks.putIfAbsent(file, read));
             }
+            return mark;
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read and is skipped: {}", file, e.toString());
             return Optional.empty();
         }
     }
@@ -159,7 +271,7 @@ final class RevisionStore {
     void addEarlier(Stored revision) throws IOException {
         if (revision.mark().number() < state.live()) {
             setApart(revision.mark());
-            write(file(revision.mark().number()), header(revision.mark()) + revision.text());
+            write(revision.mark(), revision.text());
         }
     }
 
@@ -177,19 +289,20 @@ final class RevisionStore {
     void adopt(ConfigMark mark, String text) throws IOException {
         discardCandidate();
         setApart(mark);
-        write(file(mark.number()), header(mark) + text);
+        write(mark, text);
         commit(mark.number());
     }
 
     /** Keeps a revision retrievable that was acknowledged under this number in a divergent history. */
     private void setApart(ConfigMark next) throws IOException {
         Path file = file(next.number());
-        Optional<Stored> stored = Files.exists(file) ? readWhole(file) : Optional.empty();
+        Optional<Stored> stored = readIntact(file);
         if (stored.isPresent() && !stored.get().mark().same(next)) {
             ConfigMark before = stored.get().mark();
             Path apart = directory.resolve(
                     APART + before.number() + "-" + before.hash().substring(0, 8));
             Files.move(file, apart, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            marks.remove(apart);
         }
     }
 
@@ -202,7 +315,7 @@ final class RevisionStore {
     }
 
     private void save(State next) throws IOException {
-        write(directory.resolve("state"), JSON.writeValueAsString(next));
+        write(directory.resolve(STATE), JSON.writeValueAsString(next));
         state = next;
     }
 
@@ -223,6 +336,7 @@ final class RevisionStore {
         old.sort(Map.Entry.comparingByKey());
         for (Map.Entry<Long, Path> file : old.subList(0, Math.max(0, old.size() - MAX_REVISIONS + 1))) {
             Files.deleteIfExists(file.getValue());
+            marks.remove(file.getValue());
         }
     }
 
@@ -240,16 +354,20 @@ final class RevisionStore {
     }
 
     private static String unseal(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes = SealedFile.bytesOf(file);
         int from = HASH_CHARACTERS + 1;
         if (bytes.length < from
                 || bytes[HASH_CHARACTERS] != '\n'
                 || !Sha256.hex(ByteBuffer.wrap(bytes, from, bytes.length - from))
                         .equals(new String(bytes, 0, HASH_CHARACTERS, StandardCharsets.ISO_8859_1))) {
-            throw new IOException(file + " is damaged; remove " + file.getParent()
-                    + " to let this node fetch the configuration from the cluster again");
+            throw new DamagedException(file + " is damaged");
         }
         return new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
+    }
+
+    private void write(ConfigMark mark, String text) throws IOException {
+        write(file(mark.number()), header(mark) + text);
+        marks.put(file(mark.number()), mark);
     }
 
     private void write(Path target, String text) throws IOException {

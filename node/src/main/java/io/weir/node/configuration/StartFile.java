@@ -10,16 +10,23 @@ import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.SealedFile;
 import io.weir.node.support.WatchedFiles;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +39,13 @@ public final class StartFile {
     private final boolean always;
     private final ConfigService config;
     /** Has the hash of the text that was applied last, so that a restart does not undo later changes over the admin API. */
-    private final Path applied;
+    private final SealedFile applied;
+
+    /** Whether all members run 0.5.0. An earlier release would take a sealed hash for that of another text. */
+    private final BooleanSupplier updated;
+
+    /** The content of {@link #applied}; null until it has been read. */
+    private @Nullable String appliedHash;
 
     private final WatchedFiles watch = new WatchedFiles();
     private boolean due = true;
@@ -40,11 +53,12 @@ public final class StartFile {
     /** The hash of {@code main} when the change was noticed. A repeated attempt replaces no later text. */
     private Optional<String> base = Optional.empty();
 
-    public StartFile(Path file, NodeSettings settings, ConfigService config) {
+    public StartFile(Path file, NodeSettings settings, ConfigService config, BooleanSupplier updated) {
+        this.updated = updated;
         this.file = file;
         this.always = settings.documentMode() == NodeSettings.DocumentMode.ALWAYS;
         this.config = config;
-        this.applied = settings.dataDir().resolve("applied-document");
+        this.applied = applied(settings.dataDir());
         watch.add(file);
     }
 
@@ -57,14 +71,16 @@ public final class StartFile {
         try {
             return settings.document().map(file -> parse(file, text(file), ConfigReader::read));
         } catch (InvalidConfigException e) {
-            NodeSettings.Cluster cluster = settings.cluster();
-            boolean alone = cluster.discoveryService().isEmpty()
-                    && cluster.seeds().stream().allMatch(cluster.address()::equals);
-            if (alone && !ConfigControl.hasStoredRevision(settings.dataDir())) {
+            if (isAlone(settings.cluster()) && !ConfigControl.hasStoredRevision(settings.dataDir())) {
                 throw e;
             }
             return Optional.empty();
         }
+    }
+
+    /** Whether the settings name no other node. */
+    public static boolean isAlone(NodeSettings.Cluster cluster) {
+        return cluster.discoveryService().isEmpty() && cluster.seeds().stream().allMatch(cluster.address()::equals);
     }
 
     private static String text(Path file) {
@@ -109,11 +125,13 @@ public final class StartFile {
         try {
             String text = text(file);
             String hash = Sha256.hex(text);
+            boolean known = wasApplied(hash);
             if (hash.equals(main)) {
-                remember(hash);
+                if (!known) {
+                    remember(hash);
+                }
                 return;
             }
-            boolean known = Files.exists(applied) && Files.readString(applied).equals(hash);
             Configuration wanted = parse(file, parts.with(Parts.MAIN, text).stored(), config::read);
             if ((live.revision() == 0 || always && !known) && base.orElse(main).equals(main)) {
                 Conflicts.requireNoNew(live.document(), wanted, file.toString());
@@ -150,11 +168,61 @@ public final class StartFile {
         }
     }
 
-    private void remember(String hash) throws IOException {
-        if (!Files.exists(applied)) {
-            Files.createFile(applied, PrivateFiles.attributes(applied));
+    private static SealedFile applied(Path dataDir) {
+        return SealedFile.ofText(dataDir.resolve("applied-document"), text -> text.matches("\\p{XDigit}{64}"));
+    }
+
+    /** After damage the text counts as applied, because applying it again could undo later changes. */
+    synchronized boolean wasApplied(String hash) throws IOException {
+        if (appliedHash == null) {
+            try {
+                appliedHash = applied.read()
+                        .map(bytes -> new String(bytes, StandardCharsets.US_ASCII))
+                        .orElse("");
+            } catch (DamagedException e) {
+                Quarantine.beside(applied.path())
+                        .setAside(
+                                applied.path(),
+                                e.getMessage() + "; " + file + " is applied only after its next change");
+                appliedHash = hash;
+            }
+            if (!appliedHash.isEmpty()) {
+                rewrite(appliedHash);
+            }
         }
-        Files.writeString(applied, hash);
+        return hash.equals(appliedHash);
+    }
+
+    /** Seals the file of an earlier release, or replaces a damaged one. */
+    private void rewrite(String hash) {
+        try {
+            remember(hash);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", applied.path(), e.toString());
+        }
+    }
+
+    private synchronized void remember(String hash) throws IOException {
+        appliedHash = hash;
+        byte[] content = hash.getBytes(StandardCharsets.US_ASCII);
+        if (updated.getAsBoolean()) {
+            applied.write(content);
+        } else {
+            PrivateFiles.replace(applied.path(), ByteBuffer.wrap(content));
+        }
+    }
+
+    /** Returns whether the hash of the applied text is intact. */
+    static boolean verify(Path dataDir, FileCheck check) throws IOException {
+        SealedFile applied = applied(dataDir);
+        return check.read(applied.path(), applied::read);
+    }
+
+    /** Any thread. Writes a damaged file again. */
+    synchronized void verify(FileCheck check) throws IOException {
+        if (appliedHash != null && !check.read(applied.path(), applied::read)) {
+            remember(appliedHash);
+        }
     }
 
     private void notApplied(String reason) {

@@ -6,6 +6,7 @@ import io.weir.node.cluster.NodeCalls;
 import io.weir.node.errors.ErrorStore.Changes;
 import io.weir.node.errors.ErrorStore.Cursor;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PrivateFiles;
 import io.weir.node.support.RecordTexts;
@@ -101,7 +102,10 @@ public final class ClusterErrors implements AutoCloseable {
         this.revision = revision;
         PrivateFiles.open(folder);
         store = new ErrorStore(folder, calls.self(), calls::isCore);
-        worker.executor().execute(store::load);
+        worker.call(() -> {
+            store.load(clock.millis());
+            return true;
+        });
         calls.serve(CHANGES, fetch -> worker.call(() -> (fetch.collect() ? collect() : store).since(fetch.cursor())));
         copies = new CursorPull<>(COPY, calls, worker.scheduler(), new Copy());
         listing = calls.onCore(LIST, this::listHere);
@@ -154,6 +158,9 @@ public final class ClusterErrors implements AutoCloseable {
                     .thenCompose(changes -> worker.call(() -> {
                         store.follow(notes.local());
                         changes.groups().forEach(store::merge);
+                        if (!changes.more() && calls.cores().contains(node)) {
+                            store.caughtUp();
+                        }
                         return new CursorPull.Page<>(changes.next(), changes.more());
                     }));
         }
@@ -167,6 +174,19 @@ public final class ClusterErrors implements AutoCloseable {
     /** Stores this node's groups on all core nodes, and returns those that are missing. Never fails. */
     public CompletionStage<List<String>> handOver() {
         return copies.handOver();
+    }
+
+    /** Reads the files of a stopped node. Blocks. */
+    public static void verify(Path folder, FileCheck check) throws IOException {
+        ErrorStore.verify(folder, check);
+    }
+
+    /** Reads this node's files, and writes damaged ones again. */
+    public CompletionStage<?> verify(FileCheck check) {
+        return worker.call(() -> {
+            store.verify(check);
+            return true;
+        });
     }
 
     /** See {@link CursorPull#catchUp}. */
@@ -203,7 +223,8 @@ public final class ClusterErrors implements AutoCloseable {
                                     .toList(),
                             found.size(),
                             missing,
-                            List.of());
+                            List.of(),
+                            store.warnings(now));
                 }));
     }
 

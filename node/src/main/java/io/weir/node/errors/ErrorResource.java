@@ -94,7 +94,8 @@ public final class ErrorResource implements AdminExtension {
                                         .toList(),
                                 report.total(),
                                 report.missing(),
-                                unknown)))
+                                unknown,
+                                report.warnings())))
                 .thenCompose(AdminResponses::ok);
     }
 

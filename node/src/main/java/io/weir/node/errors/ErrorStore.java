@@ -2,11 +2,16 @@ package io.weir.node.errors;
 
 import io.weir.node.errors.ErrorGroup.Notes;
 import io.weir.node.errors.ErrorGroup.Tally;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
+import io.weir.node.support.Quarantine;
 import io.weir.node.support.RecordFiles;
 import io.weir.node.support.RecordTexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +28,7 @@ final class ErrorStore {
     static final int MAX_FAILURES = 400;
     static final int MAX_REJECTIONS = 200;
     private static final Duration KEEP = Duration.ofDays(30);
+    private static final String DIGITS = "0123456789abcdef";
     private static final int PAGE = 25;
 
     /** Keeps a page below the size of a reply. */
@@ -35,7 +41,8 @@ final class ErrorStore {
 
     record Changes(List<ErrorGroup> groups, Cursor next, boolean more) {}
 
-    record Saved(String node, String origin, List<ErrorGroup> groups) {}
+    /** @param lostMillis see {@link ErrorStore#lostMillis} */
+    record Saved(String node, String origin, List<ErrorGroup> groups, long lostMillis) {}
 
     private record Entry(String id, long sequence, ErrorGroup group) {}
 
@@ -51,6 +58,9 @@ final class ErrorStore {
 
     private long sequence;
 
+    /** When a damaged file was found whose groups no other node has supplied yet; 0 if there is none. */
+    private long lostMillis;
+
     /** The entries of the log, and their content. Both by the id of the group. */
     private Map<String, String> loggedTexts = Map.of();
 
@@ -62,32 +72,86 @@ final class ErrorStore {
         this.node = node;
     }
 
-    void load() {
-        for (int digit = 0; digit < 16; digit++) {
-            RecordFiles.read(file(Character.forDigit(digit, 16)), Saved.class).ifPresent(saved -> {
-                origin = saved.node().equals(node) ? saved.origin() : origin;
-                saved.groups().forEach(this::merge);
-            });
+    void load(long nowMillis) throws IOException {
+        boolean damaged = false;
+        for (char digit : DIGITS.toCharArray()) {
+            try {
+                RecordFiles.read(file(folder, digit), Saved.class).ifPresent(saved -> {
+                    origin = saved.node().equals(node) ? saved.origin() : origin;
+                    lostMillis = Math.max(lostMillis, saved.lostMillis());
+                    saved.groups().forEach(this::merge);
+                });
+            } catch (DamagedException e) {
+                damaged = true;
+                Quarantine.beside(folder)
+                        .setAside(
+                                file(folder, digit),
+                                e.getMessage() + "; its error groups are fetched again if another node has them");
+            }
         }
         unsaved.clear();
+        if (damaged) {
+            // Other nodes may have a higher tally of the former origin, which would hide the next errors.
+            origin = run;
+            lostMillis = nowMillis;
+            saveAll();
+        }
+    }
+
+    private void saveAll() throws IOException {
+        DIGITS.chars().forEach(digit -> unsaved.add((char) digit));
+        save();
+    }
+
+    /** Another core node has sent all of its groups. */
+    void caughtUp() throws IOException {
+        if (lostMillis != 0) {
+            lostMillis = 0;
+            saveAll();
+        }
+    }
+
+    /** What a report lacks, as sentences. */
+    List<String> warnings(long nowMillis) {
+        return lostMillis == 0 || nowMillis - lostMillis > KEEP.toMillis()
+                ? List.of()
+                : List.of("errors before " + Instant.ofEpochMilli(lostMillis).truncatedTo(ChronoUnit.SECONDS)
+                        + " may be missing, because a file of " + node + " was damaged");
+    }
+
+    /** Returns whether all files are intact. */
+    static boolean verify(Path folder, FileCheck check) throws IOException {
+        boolean intact = true;
+        for (char digit : DIGITS.toCharArray()) {
+            intact &= check.read(file(folder, digit), () -> RecordFiles.read(file(folder, digit), Saved.class));
+        }
+        return intact;
+    }
+
+    /** Writes damaged files again, from memory. */
+    void verify(FileCheck check) throws IOException {
+        if (!verify(folder, check)) {
+            saveAll();
+        }
     }
 
     void save() throws IOException {
         for (char digit : List.copyOf(unsaved)) {
             RecordFiles.write(
-                    file(digit),
+                    file(folder, digit),
                     new Saved(
                             node,
                             origin,
                             entries.values().stream()
                                     .filter(entry -> entry.id().charAt(0) == digit)
                                     .map(Entry::group)
-                                    .toList()));
+                                    .toList(),
+                            lostMillis));
             unsaved.remove(digit);
         }
     }
 
-    private Path file(char digit) {
+    private static Path file(Path folder, char digit) {
         return folder.resolve("groups-" + digit);
     }
 

@@ -35,7 +35,7 @@ public final class Housekeeping {
         return Change.put(COMPARISONS, LAST, THOROUGH + id);
     }
 
-    static boolean isThorough(String request) {
+    public static boolean isThorough(String request) {
         return request.startsWith(THOROUGH);
     }
 

@@ -55,8 +55,9 @@ final class LmdbFile implements TableFile {
     private LmdbFile(Path path, Env<ByteBuffer> env) {
         this.path = path;
         this.env = env;
-        rows = env.openDbi("rows", DbiFlags.MDB_CREATE);
-        about = env.openDbi("about", DbiFlags.MDB_CREATE);
+        DbiFlags[] flags = env.isReadOnly() ? new DbiFlags[0] : new DbiFlags[] {DbiFlags.MDB_CREATE};
+        rows = env.openDbi("rows", flags);
+        about = env.openDbi("about", flags);
         Arrays.setAll(readers, any -> new Reader());
     }
 
@@ -68,6 +69,18 @@ final class LmdbFile implements TableFile {
         if (Files.notExists(lock) || Files.size(lock) < lockBytes) {
             PrivateFiles.replace(lock, ByteBuffer.allocate(lockBytes));
         }
+        return open(file, EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS);
+    }
+
+    /** For a file that no process uses. It needs no file for locks. */
+    static LmdbFile openReadOnly(Path file) throws IOException {
+        if (Files.size(file) == 0) {
+            throw new DamagedException(file + " is damaged: it is empty");
+        }
+        return open(file, EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS, EnvFlags.MDB_RDONLY_ENV, EnvFlags.MDB_NOLOCK);
+    }
+
+    private static LmdbFile open(Path file, EnvFlags... flags) throws IOException {
         boolean isNew = Files.size(file) == 0;
         Env<ByteBuffer> env = null;
         try {
@@ -75,7 +88,7 @@ final class LmdbFile implements TableFile {
                     .setMapSize(MAX_BYTES)
                     .setMaxDbs(2)
                     .setMaxReaders(READERS + MAX_FIXED)
-                    .open(file.toFile(), 0600, EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS);
+                    .open(file.toFile(), 0600, flags);
             // Reading a page beyond the end would end the process.
             if (Files.size(file) < (env.info().lastPageNumber + 1) * env.stat().pageSize) {
                 env.close();

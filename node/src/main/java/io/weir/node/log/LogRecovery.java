@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Makes a new log, with one voter, of what can still be read of a damaged one. The node must be stopped. Blocks. */
 public final class LogRecovery {
@@ -42,21 +43,42 @@ public final class LogRecovery {
         this.target = target;
     }
 
-    /** Whether other voters had all entries of this log. */
-    public static boolean hasOtherVoters(Path dataDir) throws IOException {
-        return SyncMark.ifIntact(new FileDisk(dataDir))
-                .filter(mark -> !mark.alone())
-                .isPresent();
+    /** Supplies what the node has outside of the log. */
+    public interface Amendment {
+        /** @param sets the recovered entries of each set, by id */
+        List<Change> of(Function<String, Map<String, String>> sets);
     }
 
-    /** @param from has the damaged files: the data directory, or a folder of its {@link Quarantine} */
-    public static Result run(Path from, Path dataDir, String name, long nowMillis) throws IOException {
+    /**
+     * Whether other voters had all entries of this log, so that the node repairs itself when it starts. {@link LogStore} decides alike.
+     *
+     * @param remembersCluster see {@link LogServer.Host#rememberedCluster}
+     */
+    public static boolean hasOtherVoters(Path dataDir, boolean remembersCluster) throws IOException {
+        FileDisk disk = new FileDisk(dataDir);
+        LogFile remains = LogFile.salvage(disk, gap -> {});
+        return !SyncMark.ifIntact(disk).map(SyncMark::alone).orElse(remains.isAlone())
+                && (remembersCluster || remains.identity().history().exists());
+    }
+
+    /** Whether any entry of the log can be read. A node that has set its log aside has none until a majority admits it. */
+    public static boolean hasEntries(Path dataDir) throws IOException {
+        return LogFile.salvage(new FileDisk(dataDir), gap -> {}).lastIndex() > 0;
+    }
+
+    /**
+     * @param from has the damaged files: the data directory, or a folder of its {@link Quarantine}
+     * @param name of the node, if the log has lost that
+     */
+    public static Result run(Path from, Path dataDir, String name, long nowMillis, Amendment amendment)
+            throws IOException {
         Path scratch = dataDir.resolve("recovering");
         Folders.delete(scratch);
         PrivateFiles.createFolder(scratch);
         LogRecovery recovery = new LogRecovery(new FileDisk(from), new FileDisk(scratch));
         try {
-            recovery.build(name, nowMillis);
+            recovery.build(
+                    LogFile.salvage(new FileDisk(dataDir), gap -> {}).identity().history(), name, nowMillis, amendment);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {
@@ -82,7 +104,8 @@ public final class LogRecovery {
         return new Result(List.copyOf(recovery.losses), kept);
     }
 
-    private void build(String name, long nowMillis) throws IOException {
+    /** @param current that of the log in the data directory. If the damaged one has lost its own, the other nodes still know this one */
+    private void build(History current, String name, long nowMillis, Amendment amendment) throws IOException {
         List<Long> gaps = new ArrayList<>();
         LogFile remains = LogFile.salvage(source, gaps::add);
         List<RaftWire.Chunk> chunks = remains.snapshot();
@@ -107,12 +130,19 @@ public final class LogRecovery {
                 .toList());
         pieces.add(new LogState.Piece(0, List.of(), List.of(), List.of(), new Tables.Saved(bases, List.of())));
         History former = remains.identity().history();
-        History next = former.exists()
-                ? new History(former.cluster(), Math.max(former.epoch() + 1, nowMillis))
+        History ofCluster = former.exists() ? former : current;
+        History next = ofCluster.exists()
+                ? new History(ofCluster.cluster(), Math.max(ofCluster.epoch() + 1, nowMillis))
                 : new History(UUID.randomUUID().toString(), 0);
         LogState state =
                 remains.replayOn(LogState.restore(former, target.tables(), 0, pieces, remains.snapshotIndex()));
-        LogFile.found(target, next, new VoterId(UUID.randomUUID().toString(), name), state.founding());
+        amendment.of(state.entries()::set).forEach(state.entries()::apply);
+        String known = remains.identity().self().name();
+        LogFile.found(
+                target,
+                next,
+                new VoterId(UUID.randomUUID().toString(), known.isEmpty() ? name : known),
+                state.founding());
     }
 
     private void noteLossesOfLog(LogFile remains, List<Long> gaps) throws IOException {

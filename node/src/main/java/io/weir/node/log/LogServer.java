@@ -256,7 +256,8 @@ public final class LogServer {
     }
 
     private void digested() {
-        peers.alive().forEach(peer -> greet(peer.address(), false));
+        // Followers do not count as alive to each other while only the leader speaks.
+        peers.all().stream().filter(peer -> store.group().has(peer.id())).forEach(peer -> greet(peer.address(), false));
         changed();
     }
 

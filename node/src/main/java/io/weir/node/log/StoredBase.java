@@ -85,11 +85,16 @@ final class StoredBase implements TableDisk.Base {
     }
 
     /** Verifies all that has checksums, and changes nothing. */
-    static StoredBase open(String table, Path path, Owner owner) throws IOException {
+    static StoredBase open(String table, Path path, Owner owner, boolean readOnly) throws IOException {
         if (Files.isDirectory(path)) {
             RocksFile.verify(path);
         }
-        return of(table, Files.isDirectory(path) ? RocksFile.open(table, path, false) : LmdbFile.open(path), owner);
+        return of(
+                table,
+                Files.isDirectory(path)
+                        ? RocksFile.open(table, path, false)
+                        : readOnly ? LmdbFile.openReadOnly(path) : LmdbFile.open(path),
+                owner);
     }
 
     static StoredBase of(String table, TableFile file, Owner owner) throws IOException {

@@ -57,6 +57,7 @@ public final class TableFiles implements TableDisk {
     private final List<StoredBase> deleted = new CopyOnWriteArrayList<>();
     private final Map<Path, String> damaged = new ConcurrentSkipListMap<>();
     private volatile Runnable onDamage = () -> {};
+    private boolean readOnly;
 
     /** @param folder in the data directory of the quarantine */
     public TableFiles(Path folder, int memoryBytes, Quarantine quarantine) {
@@ -88,11 +89,16 @@ public final class TableFiles implements TableDisk {
                 Folders.delete(file);
             }
         }
-        openUnchanged();
+        openBases();
     }
 
-    /** As {@link #open}, but it deletes nothing. */
+    /** As {@link #open}, for reading only: it changes no file. */
     void openUnchanged() throws IOException {
+        readOnly = true;
+        openBases();
+    }
+
+    private void openBases() throws IOException {
         // If a crash has left a base in both formats, the one with checksums is found first.
         for (Path file : files().stream()
                 .sorted(Comparator.comparing(one -> !Files.isDirectory(one)))
@@ -101,7 +107,7 @@ public final class TableFiles implements TableDisk {
             if (name.matches()) {
                 lastNumber.accumulateAndGet(Long.parseLong(name.group(2)), Math::max);
                 try {
-                    bases.add(StoredBase.open(name.group(1), file, owner));
+                    bases.add(StoredBase.open(name.group(1), file, owner, readOnly));
                 } catch (DamagedException e) {
                     damaged.put(file, String.valueOf(e.getMessage()));
                 }
@@ -121,7 +127,21 @@ public final class TableFiles implements TableDisk {
         return damaged.values().stream().findFirst();
     }
 
-    List<String> allDamage() {
+    /** The tables that are still in files of release 0.4.0. */
+    public List<String> withoutChecksums() {
+        return bases.stream()
+                .filter(base -> base.path().isPresent() && !base.hasChecksums())
+                .map(TableFiles::shortName)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static String shortName(StoredBase base) {
+        return base.table().replaceAll("^~|@.*", "");
+    }
+
+    public List<String> allDamage() {
         return List.copyOf(damaged.values());
     }
 
@@ -167,8 +187,8 @@ public final class TableFiles implements TableDisk {
     /** What the files take, by table. The tables of periods count together. Blocks. */
     public Map<String, Long> bytes() {
         Map<String, Long> all = new TreeMap<>();
-        bases.forEach(base -> base.path()
-                .ifPresent(path -> all.merge(base.table().replaceAll("^~|@.*", ""), Folders.bytes(path), Long::sum)));
+        bases.forEach(
+                base -> base.path().ifPresent(path -> all.merge(shortName(base), Folders.bytes(path), Long::sum)));
         return all;
     }
 

@@ -12,7 +12,9 @@ import io.weir.node.membership.RoleWire.Applicant;
 import io.weir.node.membership.RoleWire.Question;
 import io.weir.node.membership.RoleWire.Reply;
 import io.weir.node.membership.RoleWire.Verdict;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -174,6 +176,13 @@ final class Contacts {
                         .filter(member -> Members.isCore(member) && !members.isSelf(member))
                         .map(core -> core.address().toString())
                         .toList());
+    }
+
+    /** Any thread. Writes the file of the core nodes again if it is damaged. Blocks. */
+    void verify(FileCheck check) throws IOException {
+        if (!KnownCores.verify(settings.dataDir(), check) && known.exists()) {
+            known.write(settings.dataDir());
+        }
     }
 
     private boolean store() {

@@ -99,7 +99,11 @@ final class LogJoin {
             report(obstacle.get(), true);
         } else if (status.self().stored() == 0
                 && !status.self().presence().candidacy().stands()) {
-            report("its role: this node is no voter any more", false);
+            boolean lasts = !status.repairing().isEmpty()
+                    && waited > settings.formAfter().toNanos();
+            report(
+                    status.repairing().isEmpty() ? "its role: this node is no voter any more" : awaited(status, lasts),
+                    lasts);
         } else if (member.isPresent()) {
             join(member.get().address());
         } else if (mayForm(status, System.nanoTime() - lastWithoutLeadNanos)
@@ -162,6 +166,12 @@ final class LogJoin {
                 .toList();
         if (!status.failure().isEmpty()) {
             return "the disk: the log cannot be written (" + status.failure() + ")";
+        }
+        if (!status.repairing().isEmpty()) {
+            return "a majority of the voters to admit it again, because " + status.repairing()
+                    + (lasts
+                            ? ". If no majority with intact logs is left, start an intact node with --form-cluster; without one, see `weir recover --help`"
+                            : "");
         }
         return "a majority of the voters" + (away.isEmpty() ? "" : ": no reply from " + String.join(", ", away))
                 + (lasts

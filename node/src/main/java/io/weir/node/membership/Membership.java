@@ -21,7 +21,9 @@ import io.weir.node.cluster.Release;
 import io.weir.node.internals.pekko.PekkoInternals;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.plugins.Plugins;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -257,6 +259,11 @@ public final class Membership {
     public static void startOver(ActorSystem<?> system) {
         Cluster.get(system).manager().tell(new Down(system.address()));
         CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
+    }
+
+    /** Reads the file {@code cores}, and writes it again if it is damaged. Blocks. */
+    public void verify(FileCheck check) throws IOException {
+        joining.contacts.verify(check);
     }
 
     /** The number of seeds, or of the nodes behind the discovery service. */

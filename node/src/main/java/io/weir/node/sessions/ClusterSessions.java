@@ -15,11 +15,13 @@ import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. */
 public final class ClusterSessions implements SessionService, SessionQuery {
+    private static final String FILE = "sessions";
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
     private static final Duration SAVE_SUPPLIED = Duration.ofMillis(500);
     private static final Duration REPORT_USE = Duration.ofSeconds(1);
@@ -168,7 +171,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 system,
                 calls,
                 upstream -> idleMillis(snapshots.current().upstreams().get(upstream)),
-                dataDir.resolve("sessions"));
+                dataDir.resolve(FILE));
     }
 
     private static long idleMillis(@Nullable UpstreamPlan plan) {
@@ -185,6 +188,18 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      */
     static ClusterSessions start(ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, Path file) {
         return new ClusterSessions(system, calls, idleMillis, SessionFile.open(file));
+    }
+
+    /** Reads the file of a stopped node. Blocks. */
+    public static void verify(Path dataDir, FileCheck check) throws IOException {
+        SessionFile.verify(dataDir.resolve(FILE), check);
+    }
+
+    /** Reads this node's file, and writes it again if it is damaged. Blocks. */
+    public void verify(FileCheck check) throws IOException {
+        if (!file.verify(check)) {
+            save();
+        }
     }
 
     /** Also runs every minute while sessions are used, in case the node is killed. Blocks. */

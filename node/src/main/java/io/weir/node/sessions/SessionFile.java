@@ -1,26 +1,26 @@
 package io.weir.node.sessions;
 
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
-import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.SealedFile;
 import io.weir.protocol.hash.Sha256;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,31 +55,61 @@ final class SessionFile {
         this.before = before;
     }
 
-    /** Loads the file. A corrupt one is reported and treated as empty, so its clients start new sessions. */
+    /** Loads the file. A damaged one is set aside, so its clients start new sessions unless other nodes have them. */
     static SessionFile open(Path file) {
-        Map<Mark, Remembered> before = new ConcurrentHashMap<>();
+        try {
+            Optional<byte[]> content = sealed(file).read();
+            if (content.isPresent()) {
+                return decode(file, content.get());
+            }
+        } catch (DamagedException e) {
+            Quarantine.beside(file)
+                    .setAside(
+                            file, e.getMessage() + "; learned sessions that no other node has may get other endpoints");
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} cannot be read ({}): clients with learned sessions may get other endpoints",
+                    file,
+                    e.toString());
+        }
         byte[] salt = new byte[SALT_BYTES];
         new SecureRandom().nextBytes(salt);
-        if (Files.exists(file)) {
-            try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-                if (in.readInt() != FORMAT) {
-                    throw new IOException("unsupported format");
-                }
-                byte[] there = in.readNBytes(SALT_BYTES);
-                for (int left = in.readInt(); left > 0; left--) {
-                    Mark mark = new Mark(in.readLong(), in.readLong());
-                    before.put(mark, new Remembered(in.readUTF(), in.readLong(), in.readLong()));
-                }
-                salt = there;
-            } catch (IOException e) {
-                before.clear();
-                LOG.warn(
-                        "{} cannot be read ({}): clients with learned sessions may get other endpoints",
-                        file,
-                        e.toString());
+        return new SessionFile(file, salt, new ConcurrentHashMap<>());
+    }
+
+    private static SealedFile sealed(Path file) {
+        return new SealedFile(
+                file,
+                bytes -> bytes.length >= Integer.BYTES && ByteBuffer.wrap(bytes).getInt() == FORMAT);
+    }
+
+    private static SessionFile decode(Path file, byte[] content) throws DamagedException {
+        Map<Mark, Remembered> before = new ConcurrentHashMap<>();
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(content))) {
+            int format = in.readInt();
+            byte[] salt = in.readNBytes(SALT_BYTES);
+            for (int left = in.readInt(); left > 0; left--) {
+                Mark mark = new Mark(in.readLong(), in.readLong());
+                before.put(mark, new Remembered(in.readUTF(), in.readLong(), in.readLong()));
             }
+            if (format != FORMAT || in.read() >= 0) {
+                throw new IOException("unsupported format");
+            }
+            return new SessionFile(file, salt, before);
+        } catch (IOException e) {
+            throw new DamagedException(file + " is damaged");
         }
-        return new SessionFile(file, salt, before);
+    }
+
+    /** Returns whether the file is intact. Blocks. */
+    static boolean verify(Path file, FileCheck check) throws IOException {
+        return check.read(
+                file,
+                () -> decode(file, sealed(file).read().orElseThrow(() -> new NoSuchFileException(file.toString()))));
+    }
+
+    synchronized boolean verify(FileCheck check) throws IOException {
+        return verify(file, check);
     }
 
     /** Null if the session is not known, or was idle for too long. */
@@ -105,21 +135,16 @@ final class SessionFile {
         if (all.isEmpty() && Files.notExists(file)) {
             return;
         }
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try {
-            write(fresh, all);
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            sealed(file).write(encode(all));
         } catch (IOException e) {
             LOG.warn("{} cannot be written ({}): a restart may forget learned sessions", file, e.toString());
         }
     }
 
-    private void write(Path fresh, Map<Mark, Remembered> all) throws IOException {
-        FileChannel channel = FileChannel.open(
-                fresh,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
-                PrivateFiles.attributes(fresh));
-        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)))) {
+    private byte[] encode(Map<Mark, Remembered> all) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(FORMAT);
             out.write(salt);
             out.writeInt(all.size());
@@ -130,9 +155,8 @@ final class SessionFile {
                 out.writeLong(entry.getValue().idleMillis);
                 out.writeLong(entry.getValue().usedMillis);
             }
-            out.flush();
-            channel.force(true); // or a power failure could replace the old file with an empty one
         }
+        return bytes.toByteArray();
     }
 
     private Mark mark(SessionKey key) {

@@ -116,6 +116,11 @@ public final class StatusResource implements AdminExtension {
         return this;
     }
 
+    public StatusResource withStorage(Supplier<CompletionStage<List<Finding>>> problems) {
+        checks.put("state of the disks", new Part<>(problems));
+        return this;
+    }
+
     public StatusResource withWebhooks(EventReports events) {
         checks.put("webhooks", new Part<>(() -> events.webhooks().thenApply(Findings::ofWebhooks)));
         return this;

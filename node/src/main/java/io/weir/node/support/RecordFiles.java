@@ -15,12 +15,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Stores a record as CBOR in gzip, whose checksum reveals damage. Field names are part of the format. Blocks. */
 public final class RecordFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(RecordFiles.class);
+    /** Damage can make compressed data expand a thousandfold. */
+    private static final int MAX_CONTENT_BYTES = 32 << 20;
+
     private static final ObjectMapper CBOR =
             new CBORMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -38,7 +38,11 @@ public final class RecordFiles {
 
     public static <T> T decode(byte[] bytes, Class<T> type) throws IOException {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-            return CBOR.readValue(in.readAllBytes(), type);
+            byte[] content = in.readNBytes(MAX_CONTENT_BYTES);
+            if (in.read() >= 0) {
+                throw new IOException("a stored record is too long");
+            }
+            return CBOR.readValue(content, type);
         }
     }
 
@@ -46,13 +50,16 @@ public final class RecordFiles {
         PrivateFiles.replace(file, ByteBuffer.wrap(encode(value)));
     }
 
-    /** Empty if the file is absent or damaged. */
-    public static <T> Optional<T> read(Path file, Class<T> type) {
-        try {
-            return Files.exists(file) ? Optional.of(decode(Files.readAllBytes(file), type)) : Optional.empty();
-        } catch (IOException e) {
-            LOG.warn("{} cannot be read, and the copies of other nodes are used: {}", file, e.toString());
+    /** Empty if the file is absent. */
+    public static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
+        if (Files.notExists(file)) {
             return Optional.empty();
+        }
+        byte[] bytes = SealedFile.bytesOf(file);
+        try {
+            return Optional.of(decode(bytes, type));
+        } catch (IOException e) {
+            throw new DamagedException(file + " is damaged");
         }
     }
 }

@@ -2,13 +2,19 @@ package io.weir.node.upgrade;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
+import io.weir.node.support.Quarantine;
 import io.weir.node.support.RecordFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -30,10 +36,24 @@ public final class OldAlerts {
     private final NodeCalls calls;
 
     /** Call before the node joins. Blocks on the disk. */
-    public OldAlerts(Path file, NodeCalls calls) {
+    public OldAlerts(Path file, NodeCalls calls) throws IOException {
         this.calls = calls;
-        Ledger ledger = RecordFiles.read(file, Ledger.class).orElse(new Ledger(0, Map.of()));
+        Ledger ledger = read(file).orElse(new Ledger(0, Map.of()));
         calls.serve(LAST, any -> CompletableFuture.completedFuture(ledger));
+    }
+
+    private static Optional<Ledger> read(Path file) throws IOException {
+        try {
+            return RecordFiles.read(file, Ledger.class);
+        } catch (DamagedException e) {
+            Quarantine.beside(Objects.requireNonNull(file.getParent()))
+                    .setAside(file, e.getMessage() + "; it has the states of alerts of release 0.3.0 or older");
+            return Optional.empty();
+        }
+    }
+
+    public static void verify(Path file, FileCheck check) throws IOException {
+        check.read(file, () -> RecordFiles.read(file, Ledger.class));
     }
 
     /** The entries for the log. Fails unless all core nodes reply. */

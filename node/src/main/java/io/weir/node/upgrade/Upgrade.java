@@ -12,6 +12,7 @@ import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
+import io.weir.node.support.DamagedException;
 import io.weir.node.support.Failures;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PrivateFiles;
@@ -88,12 +89,26 @@ public final class Upgrade {
         this.node = node;
         log = ClusterLog.get(system);
         core = CoreLog.get(system);
-        stored = ConfigControl.storedRevision(node.dataDir());
+        stored = storedRevision(
+                node.dataDir(), DurableDataAge.hasData(Members.of(system).self()));
         actor = SystemActors.tasks(system, "weir-upgrade", Props.empty());
         timer = Periodic.onDemand(system, "upgrade", TICK, () -> {
             actor.tell(this::check);
             return false;
         });
+    }
+
+    /** @param hasData the log does not have this node's state yet, so the file may be the only copy */
+    private static LoggedRevision storedRevision(Path dataDir, boolean hasData) throws IOException {
+        try {
+            return ConfigControl.storedRevision(dataDir);
+        } catch (DamagedException e) {
+            if (hasData) {
+                throw new DamagedException(e.getMessage() + "; remove " + dataDir.resolve("config")
+                        + " to let this node fetch the configuration from the cluster again");
+            }
+            return LoggedRevision.NONE;
+        }
     }
 
     /** Call before the node joins. Blocks on the disk. */
@@ -223,6 +238,7 @@ public final class Upgrade {
     private void mark() {
         try {
             PrivateFiles.replace(DurableDataAge.mergedMarker(node.dataDir()));
+            DurableDataAge.completeMarkers(node.dataDir());
             actor.tell(() -> done = true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

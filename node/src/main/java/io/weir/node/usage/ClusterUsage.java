@@ -6,6 +6,7 @@ import io.weir.node.cluster.NodeCalls;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.RowNames;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.FileCheck;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Worker;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -87,6 +89,9 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** The number of damaged files when all segments were last listed again. */
     private final AtomicInteger rewoundAt = new AtomicInteger();
+
+    /** The same for {@link #fetchAgain}. Confined to the thread of the disk. */
+    private int fetchedAt;
 
     record Tap(long millis, boolean own) {}
 
@@ -242,6 +247,7 @@ public final class ClusterUsage implements AutoCloseable {
         replicator = new UsageReplicator(collector, store, calls, disk, this::compactSoon);
         crashes = new CrashLog(folder, calls, disk, clock);
         copies = new CursorPull<>(COPY, calls, disk.scheduler(), replicator);
+        store.onDamage(() -> disk.call(Executors.callable(this::fetchAgain)));
         complete = calls.onCore(REPORT, this::reportHere);
         stored = calls.onCore(
                 STORED, query -> reports.call(() -> read(query, calls.isCore() ? List.of() : calls.cores())));
@@ -260,6 +266,29 @@ public final class ClusterUsage implements AutoCloseable {
     /** See {@link CursorPull#catchUp}. */
     public CompletionStage<?> catchUp() {
         return copies.catchUp();
+    }
+
+    /** Many damaged files share one listing of all segments. */
+    private void fetchAgain() {
+        int damaged = store.damaged();
+        if (fetchedAt != damaged && calls.isCore()) {
+            fetchedAt = damaged;
+            copies.rewind();
+            copies.catchUp();
+            compactSoon();
+        }
+    }
+
+    /** Reads the files of a stopped node. Blocks. */
+    public static void verify(Path folder, FileCheck check) throws IOException {
+        UsageStore.verify(folder, check);
+        CrashLog.verify(folder, check);
+    }
+
+    /** Reads this node's files, and fetches the counts of damaged ones again. Blocks. */
+    public void verify(FileCheck check) throws IOException {
+        store.verify(check);
+        crashes.verify(check);
     }
 
     private boolean drain() {
@@ -426,13 +455,38 @@ public final class ClusterUsage implements AutoCloseable {
     /** Includes every request that had ended before the call. Only on a core node. */
     public CompletionStage<Export> export() {
         return flushAll()
-                .thenCompose(flushed -> copies.pullAll(true))
+                .thenCompose(flushed -> reports.call(this::findDamage))
+                .thenCompose(verified -> copies.pullAll(true))
                 .thenCompose(calls::withCutOff)
                 .thenCompose(missing -> crashes.ofAllNodes()
                         .thenCompose(all -> disk.call(() -> new Export(
                                 store.exported().stream().map(this::reader).toList(),
                                 missing,
-                                CrashLog.within(all, Instant.MIN, Instant.MAX)))));
+                                CrashLog.within(
+                                        Stream.concat(
+                                                        all.stream(),
+                                                        store.lacking().stream().map(ClusterUsage::asCrash))
+                                                .toList(),
+                                        Instant.MIN,
+                                        Instant.MAX)))));
+    }
+
+    /** The head of a backup names what is lost, so damage must be known before it is written. */
+    private boolean findDamage() throws IOException {
+        int before = store.damaged();
+        store.verifySegments(new FileCheck());
+        if (store.damaged() != before) {
+            copies.rewind();
+        }
+        return true;
+    }
+
+    /** Backups have no other place for a loss that release 0.4.0 would read. */
+    private static Crash asCrash(UsageStore.Segment lost) {
+        return new Crash(
+                Crash.DAMAGED_DISK,
+                Instant.ofEpochSecond(lost.start()).toString(),
+                Instant.ofEpochSecond(lost.start() + lost.step().seconds - 1).toString());
     }
 
     private Supplier<CompletionStage<Optional<Counts>>> reader(UsageStore.Segment period) {
@@ -542,13 +596,11 @@ public final class ClusterUsage implements AutoCloseable {
     }
 
     private void add(UsageGroups groups, long label, Instant from, Instant to) throws IOException {
-        for (UsageStore.Segment segment :
-                store.covering(round(from).getEpochSecond(), round(to).getEpochSecond(), groups.longestStep())) {
-            Optional<UsageStore.Content> content = store.get(segment);
-            if (content.isPresent()) {
-                groups.add(label, segment.start(), content.get().bytes());
-            }
-        }
+        groups.addLost(store.read(
+                round(from).getEpochSecond(),
+                round(to).getEpochSecond(),
+                groups.longestStep(),
+                content -> groups.add(label, content.segment().start(), content.bytes())));
     }
 
     /** Counts on all nodes from now on for a few seconds. */
@@ -595,6 +647,7 @@ public final class ClusterUsage implements AutoCloseable {
     @Override
     public void close() {
         replicator.save();
+        disk.call(Executors.callable(store::tryWriteInventory));
         crashes.close();
         Stream.of(counting, reports, disk).forEach(Worker::stop);
     }

@@ -1,11 +1,13 @@
 package io.weir.node.usage;
 
 import io.weir.node.cluster.NodeCalls;
-import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.SealedFile;
 import io.weir.node.support.Worker;
 import io.weir.protocol.admin.UsageReport.Crash;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,49 +32,93 @@ final class CrashLog {
     private static final Logger LOG = LoggerFactory.getLogger(CrashLog.class);
     private static final NodeCalls.Topic<Integer, Crash[]> CRASHES =
             new NodeCalls.Topic<>("usage-crashes", Integer.class, Crash[].class);
+    private static final String TIME = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ";
     private static final int MAX = 2_000;
 
     /** The file {@code counting} is renewed this often while there is traffic, and a lost member is removed within this time. */
     private static final Duration PRECISION = Duration.ofMinutes(1);
 
-    private final Path log;
+    private final SealedFile log;
 
     /** Exists from the first request until an orderly stop. */
-    private final Path counting;
+    private final SealedFile counting;
 
     private final NodeCalls calls;
     private final Worker disk;
     private final InstantSource clock;
     private final List<Crash> crashes = new CopyOnWriteArrayList<>();
-    private Instant marked = Instant.EPOCH;
+    private volatile Instant marked = Instant.EPOCH;
     private boolean closed;
 
     CrashLog(Path folder, NodeCalls calls, Worker disk, InstantSource clock) throws IOException {
         this.calls = calls;
         this.disk = disk;
         this.clock = clock;
-        log = folder.resolve("crashes");
-        counting = folder.resolve("counting");
-        for (String line : read(log).split("\n")) {
-            String[] words = line.split(" ");
-            if (words.length == 3 && isTime(words[1]) && isTime(words[2])) {
-                crashes.add(new Crash(words[0], words[1], words[2]));
+        log = log(folder);
+        counting = counting(folder);
+        Quarantine quarantine = Quarantine.beside(folder);
+        try {
+            read(log)
+                    .lines()
+                    .map(line -> line.split(" ", -1))
+                    .forEach(words -> crashes.add(new Crash(words[0], words[1], words[2])));
+            if (!crashes.isEmpty()) {
+                writeLog(); // seals the file of an earlier release
             }
+        } catch (DamagedException e) {
+            quarantine.setAside(
+                    log.path(),
+                    e.getMessage() + ", so usage reports name earlier crashes only if another node has seen them");
         }
-        String last = read(counting);
-        if (isTime(last)) {
-            add(crash(calls.self(), Instant.parse(last), Instant.parse(last).plus(PRECISION)));
-            Files.delete(counting);
+        Optional<Instant> last;
+        try {
+            last = Optional.of(read(counting)).filter(CrashLog::isTime).map(Instant::parse);
+        } catch (DamagedException e) {
+            last = Optional.of(Files.getLastModifiedTime(counting.path()).toInstant());
+            quarantine.setAside(
+                    counting.path(),
+                    e.getMessage() + ", so the time of the last crash is taken from the date of the file");
+        }
+        if (last.isPresent()) {
+            add(crash(calls.self(), last.get(), last.get().plus(PRECISION)));
+            Files.deleteIfExists(counting.path());
         }
         calls.serve(CRASHES, any -> CompletableFuture.completedFuture(crashes.toArray(Crash[]::new)));
     }
 
-    private static String read(Path file) throws IOException {
-        return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    private static SealedFile log(Path folder) {
+        return SealedFile.ofText(
+                folder.resolve("crashes"),
+                text -> text.endsWith("\n")
+                        && text.lines().allMatch(line -> line.matches("\\S+ " + TIME + " " + TIME)));
+    }
+
+    private static SealedFile counting(Path folder) {
+        return SealedFile.ofText(folder.resolve("counting"), CrashLog::isTime);
+    }
+
+    static void verify(Path folder, FileCheck check) throws IOException {
+        for (SealedFile file : List.of(log(folder), counting(folder))) {
+            check.read(file.path(), file::read);
+        }
+    }
+
+    /** Writes damaged files again. */
+    synchronized void verify(FileCheck check) throws IOException {
+        if (!check.read(log.path(), log::read)) {
+            writeLog();
+        }
+        if (!check.read(counting.path(), counting::read)) {
+            write(counting, text(marked));
+        }
+    }
+
+    private static String read(SealedFile file) throws IOException {
+        return new String(file.read().orElse(new byte[0]), StandardCharsets.ISO_8859_1);
     }
 
     private static boolean isTime(String text) {
-        return text.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
+        return text.matches(TIME);
     }
 
     private static Crash crash(String node, Instant from, Instant to) {
@@ -109,27 +156,31 @@ final class CrashLog {
         if (!added.isEmpty()) {
             crashes.addAll(added);
             crashes.subList(0, Math.max(0, crashes.size() - MAX)).clear();
-            write(
-                    log,
-                    crashes.stream()
-                            .map(one -> one.node() + " " + one.from() + " " + one.to() + "\n")
-                            .collect(Collectors.joining()));
+            writeLog();
         }
     }
 
-    private synchronized void write(Path file, String text) {
+    private void writeLog() {
+        write(
+                log,
+                crashes.stream()
+                        .map(one -> one.node() + " " + one.from() + " " + one.to() + "\n")
+                        .collect(Collectors.joining()));
+    }
+
+    private synchronized void write(SealedFile file, String text) {
         try {
             if (!closed) {
-                PrivateFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
+                file.write(text.getBytes(StandardCharsets.ISO_8859_1));
             }
         } catch (IOException e) {
-            LOG.warn("{} cannot be written, so usage reports may not name a crash: {}", file, e.toString());
+            LOG.warn("{} cannot be written, so usage reports may not name a crash: {}", file.path(), e.toString());
         }
     }
 
     synchronized void close() {
         closed = true;
-        counting.toFile().delete();
+        counting.path().toFile().delete();
     }
 
     /** Those of the core nodes that reply. */

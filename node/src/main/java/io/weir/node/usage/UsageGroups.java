@@ -35,6 +35,7 @@ final class UsageGroups {
     private final Map<Group, Sum> groups = new HashMap<>();
     private final Sum total = new Sum();
     private long merged;
+    private long lost;
 
     private record Group(long time, List<String> values) {}
 
@@ -77,6 +78,11 @@ final class UsageGroups {
             counts.last = Math.max(counts.last, start);
             add(time, key, counts);
         });
+    }
+
+    /** Requests of the period that were counted, and whose files are damaged. */
+    void addLost(long requests) {
+        lost += requests;
     }
 
     private void add(long time, UsageTable.Key key, UsageCounts counts) {
@@ -142,7 +148,8 @@ final class UsageGroups {
                 merged,
                 missing,
                 List.of(),
-                List.of());
+                List.of(),
+                lost + earlier.map(before -> before.groups.lost).orElse(0L));
     }
 
     private Figures figures(Group group) {

@@ -84,7 +84,12 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
     @Override
     public CompletionStage<Page<Cursor>> pull(String node, Cursor cursor, int page) {
         return calls.call(node, LIST, cursor, CALL_TIMEOUT).thenCompose(listing -> fetch(node, listing.segments())
-                .thenApply(done -> new Page<>(listing.next(), listing.more())));
+                .thenApplyAsync(
+                        done -> {
+                            store.noteLost(listing.lost());
+                            return new Page<>(listing.next(), listing.more());
+                        },
+                        disk.executor()));
     }
 
     private CompletionStage<Boolean> fetch(String node, List<Segment> offered) {
@@ -105,6 +110,9 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
     private CompletionStage<Integer> keep(Fetched fetched) {
         return disk.call(() -> {
             for (Content content : fetched.contents) {
+                if (!UsageTable.isIntact(content.bytes())) {
+                    throw new IOException("usage was damaged on its way from another node");
+                }
                 put(content);
             }
             return fetched.handled;

@@ -271,6 +271,9 @@ public final class UsageResource implements AdminExtension {
         if (report.merged() > 0) {
             response = response.addHeader(AdminResponses.header("Weir-Merged", Long.toString(report.merged())));
         }
+        if (report.lost() > 0) {
+            response = response.addHeader(AdminResponses.header("Weir-Lost", Long.toString(report.lost())));
+        }
         if (!report.crashes().isEmpty()) {
             response = response.addHeader(AdminResponses.header(
                     "Weir-Crashes",

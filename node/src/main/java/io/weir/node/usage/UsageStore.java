@@ -1,7 +1,12 @@
 package io.weir.node.usage;
 
 import io.weir.config.model.EnumNames;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
+import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.SealedFile;
 import io.weir.node.usage.ClusterUsage.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,20 +15,25 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's copy of the counts of all nodes: one file for each period and origin. Counts only grow, so of two copies the one with more
  * requests is the newer, and copying is idempotent. Every node sums up hours and days itself, also for origins that are gone.
- * Thread-safe; blocks on the disk.
+ * A segment whose file is damaged stays known as lost until it is copied again, so that reports can say what they lack. Thread-safe;
+ * blocks on the disk.
  */
 final class UsageStore {
     private static final Logger LOG = LoggerFactory.getLogger(UsageStore.class);
@@ -42,6 +53,7 @@ final class UsageStore {
             Pattern.compile("(MINUTE|HOUR|DAY)-(\\d{1,18})-([0-9a-f]{1,16})-(\\d{1,18})\\.usage1");
 
     private static final Map<Step, Long> KEPT_DAYS = Map.of(Step.MINUTE, 1L, Step.HOUR, 90L, Step.DAY, 731L);
+    private static final String FETCHED_AGAIN = "; the counts are fetched again if another node has them";
     private static final int BLOCK_BYTES = 4096;
     private static final int MAX_LISTED = 2_000;
     private static final int MAX_UNWRITTEN_BYTES = 16 << 20;
@@ -52,6 +64,11 @@ final class UsageStore {
     private final Map<Step, NavigableMap<Long, Map<Long, Stored>>> periods = new EnumMap<>(Step.class);
     private final NavigableMap<Long, Segment> changes = new TreeMap<>();
 
+    /** By {@link #periodOf}: segments with more requests than this node has a file for. */
+    private final Map<Segment, Segment> lost = new LinkedHashMap<>();
+
+    private final Quarantine quarantine;
+
     /** Segments that the disk did not take, by {@link #periodOf}. They are read and copied like the others. */
     private final Map<Segment, Unwritten> unwritten = new LinkedHashMap<>();
 
@@ -59,6 +76,12 @@ final class UsageStore {
     private final long epoch = new SecureRandom().nextLong();
     private long sequence;
     private volatile int damaged;
+    private volatile Runnable onDamage = () -> {};
+
+    /** The {@link #sequence} of the last addition to {@link #lost}. */
+    private long lostSequence;
+
+    private UsageInventory inventory = UsageInventory.NONE;
 
     /** @param start in seconds since 1970 */
     record Segment(Step step, long start, long origin, long requests) {}
@@ -69,7 +92,17 @@ final class UsageStore {
     /** A position in the changes of one store since it was opened. */
     record Cursor(long epoch, long sequence) {}
 
-    record Listing(List<Segment> segments, Cursor next, boolean more) {}
+    /** @param lost all that the node has lost, if that has grown since the cursor. Release 0.4.0 sends none */
+    record Listing(List<Segment> segments, Cursor next, boolean more, List<Segment> lost) {
+        Listing {
+            lost = Objects.requireNonNullElse(lost, List.of());
+        }
+    }
+
+    /** Takes the counts of a report. */
+    interface Reader {
+        void add(Content content) throws IOException;
+    }
 
     private record Stored(Segment segment, long bytes, long sequence) {}
 
@@ -80,27 +113,103 @@ final class UsageStore {
         this.folder = folder;
         this.maxBytes = maxBytes;
         this.clock = clock;
+        quarantine = Quarantine.beside(folder);
         PrivateFiles.open(folder);
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.toList()) {
                 open(file);
             }
         }
+        readInventory();
         for (Step step : List.of(Step.MINUTE, Step.HOUR)) {
             Step longer = longer(step);
-            Long without = of(longer).lowerKey(of(step).isEmpty() ? Long.MAX_VALUE : longer.floor(of(step).firstKey()));
+            Long without = of(longer)
+                    .lowerKey(LongStream.concat(
+                                    of(step).keySet().stream().mapToLong(start -> start),
+                                    lost.values().stream()
+                                            .filter(segment -> segment.step == step)
+                                            .mapToLong(Segment::start))
+                            .map(longer::floor)
+                            .min()
+                            .orElse(Long.MAX_VALUE));
             trimmedUntil.put(step, without == null ? 0 : Math.min(without + longer.seconds, longer.floor(now())));
         }
     }
 
-    private void open(Path file) throws IOException {
+    private void readInventory() throws IOException {
+        try {
+            inventory = UsageInventory.read(folder);
+        } catch (DamagedException e) {
+            quarantine.setAside(
+                    UsageInventory.file(folder),
+                    e.getMessage() + ", so reports no longer show earlier losses of usage");
+        }
+        noteLost(inventory.lost());
+        List<Segment> gone = inventory.stored().stream().filter(this::needs).toList();
+        if (!gone.isEmpty()) {
+            quarantine.setAside(file(gone.get(0)), missing(folder, gone) + FETCHED_AGAIN);
+            noteLost(gone);
+        }
+    }
+
+    private static String missing(Path folder, List<Segment> gone) {
+        return file(folder, gone.get(0))
+                + (gone.size() == 1 ? " is missing" : " and " + (gone.size() - 1) + " more files of usage are missing");
+    }
+
+    /** Unless this node has them. Those of other nodes count too: no copy may be left. */
+    synchronized void noteLost(List<Segment> segments) {
+        long before = sequence;
+        for (Segment segment : segments) {
+            Segment known = lost.get(periodOf(segment));
+            if (needs(segment) && (known == null || known.requests < segment.requests)) {
+                lost.put(periodOf(segment), segment);
+                lostSequence = ++sequence;
+            }
+        }
+        if (sequence != before) {
+            tryWriteInventory();
+        }
+    }
+
+    /** Leaves out what is about to be deleted. */
+    private synchronized void writeInventory() throws IOException {
+        lost.values().removeIf(segment -> segment.start < keptSince(segment.step));
+        UsageInventory next = new UsageInventory(
+                changes.values().stream()
+                        .filter(segment ->
+                                segment.start >= keptSince(segment.step) && !unwritten.containsKey(periodOf(segment)))
+                        .toList(),
+                List.copyOf(lost.values()));
+        if (!next.equals(inventory)) {
+            next.write(folder);
+            inventory = next;
+        }
+    }
+
+    /** Also call it before the node stops. */
+    void tryWriteInventory() {
+        try {
+            writeInventory();
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", UsageInventory.file(folder), e.toString());
+        }
+    }
+
+    private static Optional<Segment> segmentOf(Path file) {
         Matcher name = NAME.matcher(file.getFileName().toString());
-        if (name.matches()) {
-            Segment segment = new Segment(
-                    Step.valueOf(name.group(1)),
-                    Long.parseLong(name.group(2)),
-                    Long.parseUnsignedLong(name.group(3), 16),
-                    Long.parseLong(name.group(4)));
+        return name.matches()
+                ? Optional.of(new Segment(
+                        Step.valueOf(name.group(1)),
+                        Long.parseLong(name.group(2)),
+                        Long.parseUnsignedLong(name.group(3), 16),
+                        Long.parseLong(name.group(4))))
+                : Optional.empty();
+    }
+
+    private void open(Path file) throws IOException {
+        Segment segment = segmentOf(file).orElse(null);
+        if (segment != null) {
             if (isNewer(segment)) {
                 enter(segment, Files.size(file));
             } else {
@@ -132,6 +241,10 @@ final class UsageStore {
     }
 
     private Path file(Segment segment) {
+        return file(folder, segment);
+    }
+
+    private static Path file(Path folder, Segment segment) {
         return folder.resolve(segment.step + "-" + segment.start + "-" + Long.toHexString(segment.origin) + "-"
                 + segment.requests + ".usage1");
     }
@@ -195,6 +308,7 @@ final class UsageStore {
         if (old != null) {
             changes.remove(old.sequence);
         }
+        lost.computeIfPresent(periodOf(segment), (period, known) -> known.requests > segment.requests ? known : null);
         changes.put(++sequence, segment);
         of(segment.step)
                 .computeIfAbsent(segment.start, any -> new TreeMap<>())
@@ -206,6 +320,10 @@ final class UsageStore {
         if (written != null) {
             Files.deleteIfExists(file(written));
         }
+        forget(stored);
+    }
+
+    private void forget(Stored stored) {
         unwritten.remove(periodOf(stored.segment));
         changes.remove(stored.sequence);
         of(stored.segment.step).computeIfPresent(stored.segment.start, (start, origins) -> {
@@ -214,8 +332,12 @@ final class UsageStore {
         });
     }
 
-    /** The newest copy of the segment. A damaged one is deleted. */
-    synchronized Optional<Content> get(Segment segment) throws IOException {
+    /** The newest copy of the segment. A damaged one is set aside, and counts as lost. */
+    Optional<Content> get(Segment segment) throws IOException {
+        return get(segment, reason -> {});
+    }
+
+    private synchronized Optional<Content> get(Segment segment, Consumer<String> onDamaged) throws IOException {
         Stored stored = find(segment);
         if (stored == null) {
             return Optional.empty();
@@ -225,14 +347,75 @@ final class UsageStore {
             return Optional.of(held.content);
         }
         Path file = file(stored.segment);
-        byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-        if (UsageTable.isIntact(bytes)) {
-            return Optional.of(new Content(stored.segment, bytes));
+        try {
+            return Optional.of(new Content(stored.segment, readIntact(file)));
+        } catch (DamagedException e) {
+            onDamaged.accept(String.valueOf(e.getMessage()));
+            quarantine.setAside(file, e.getMessage() + FETCHED_AGAIN);
+            forget(stored);
+            noteLost(List.of(stored.segment));
+            damaged++;
+            onDamage.run();
+            return Optional.empty();
         }
-        LOG.warn("the usage file {} is damaged or missing; it is fetched again if another node has it", file);
-        delete(stored);
-        damaged++;
-        return Optional.empty();
+    }
+
+    private static byte[] readIntact(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            throw new DamagedException(file + " is missing");
+        }
+        byte[] bytes = SealedFile.bytesOf(file);
+        if (!UsageTable.isIntact(bytes)) {
+            throw new DamagedException(file + " is damaged");
+        }
+        return bytes;
+    }
+
+    void verifySegments(FileCheck check) throws IOException {
+        for (Segment segment : stored()) {
+            check.count(file(segment));
+            get(segment, check::found);
+        }
+    }
+
+    /** Reads all files. */
+    void verify(FileCheck check) throws IOException {
+        verifySegments(check);
+        synchronized (this) {
+            if (!check.read(UsageInventory.file(folder), () -> UsageInventory.read(folder))) {
+                inventory = UsageInventory.NONE;
+                writeInventory();
+            }
+        }
+    }
+
+    private synchronized List<Segment> stored() {
+        return List.copyOf(changes.values());
+    }
+
+    /** Reads the files of a stopped node. */
+    static void verify(Path folder, FileCheck check) throws IOException {
+        Map<Segment, Long> requests = new HashMap<>();
+        for (Path file : Folders.list(folder)) {
+            Optional<Segment> segment = segmentOf(file);
+            if (segment.isPresent()) {
+                requests.merge(periodOf(segment.get()), segment.get().requests, Math::max);
+                check.read(file, () -> readIntact(file));
+            }
+        }
+        check.read(UsageInventory.file(folder), () -> {
+            List<Segment> gone = UsageInventory.read(folder).stored().stream()
+                    .filter(segment -> requests.getOrDefault(periodOf(segment), -1L) < segment.requests)
+                    .toList();
+            if (!gone.isEmpty()) {
+                throw new DamagedException(missing(folder, gone));
+            }
+        });
+    }
+
+    /** The listener runs after a file has been found damaged. It must not block. */
+    void onDamage(Runnable listener) {
+        onDamage = listener;
     }
 
     /** How many files were found damaged. */
@@ -241,15 +424,16 @@ final class UsageStore {
     }
 
     synchronized Listing changesAfter(Cursor cursor) {
-        List<Map.Entry<Long, Segment>> found =
-                changes.tailMap(cursor.epoch == epoch ? cursor.sequence : 0, false).entrySet().stream()
-                        .limit(MAX_LISTED)
-                        .toList();
+        long after = cursor.epoch == epoch ? cursor.sequence : 0;
+        List<Map.Entry<Long, Segment>> found = changes.tailMap(after, false).entrySet().stream()
+                .limit(MAX_LISTED)
+                .toList();
         boolean more = found.size() == MAX_LISTED;
         return new Listing(
                 found.stream().map(Map.Entry::getValue).toList(),
                 new Cursor(epoch, more ? found.get(MAX_LISTED - 1).getKey() : sequence),
-                more);
+                more,
+                after < lostSequence ? List.copyOf(lost.values()) : List.of());
     }
 
     /** Does not block. */
@@ -266,20 +450,73 @@ final class UsageStore {
 
     /** The fewest segments, none longer than {@code longest}, that contain each request of the period once. */
     synchronized List<Segment> covering(long from, long to, Step longest) {
-        Map<Segment, List<Segment>> parts = new LinkedHashMap<>();
-        if (longest != Step.MINUTE) {
-            parts = byPeriod(covering(from, to, shorter(longest)), longest);
+        return covering(from, to, longest, List.of());
+    }
+
+    /** @param absent count as if they were stored */
+    private List<Segment> covering(long from, long to, Step longest, Collection<Segment> absent) {
+        Map<Segment, List<Segment>> parts = longest == Step.MINUTE
+                ? new LinkedHashMap<>()
+                : byPeriod(covering(from, to, shorter(longest), absent), longest);
+        long end = Math.max(from, longest.floor(to));
+        Stream.concat(
+                        of(longest).subMap(from, end).values().stream()
+                                .flatMap(origins -> origins.values().stream())
+                                .map(Stored::segment),
+                        absent.stream()
+                                .filter(segment ->
+                                        segment.step == longest && segment.start >= from && segment.start < end))
+                .forEachOrdered(segment -> parts.merge(
+                        periodOf(segment),
+                        List.of(segment),
+                        (finer, whole) -> requests(finer) > requests(whole) ? finer : whole));
+        return parts.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Reads the {@link #covering} segments. Returns the number of requests of the period that they lack because of damage. */
+    long read(long from, long to, Step longest, Reader reader) throws IOException {
+        List<Segment> segments;
+        long lacking;
+        synchronized (this) {
+            segments = covering(from, to, longest);
+            lacking = lost.isEmpty() ? 0 : requests(covering(from, to, longest, lost.values())) - requests(segments);
         }
-        for (Map<Long, Stored> origins :
-                of(longest).subMap(from, Math.max(from, longest.floor(to))).values()) {
-            for (Stored stored : origins.values()) {
-                parts.merge(
-                        periodOf(stored.segment, longest),
-                        List.of(stored.segment),
-                        (finer, whole) -> requests(finer) > requests(whole) ? finer : whole);
+        for (Segment segment : segments) {
+            Optional<Content> content = get(segment);
+            if (content.isPresent()) {
+                reader.add(content.get());
+            } else {
+                lacking += segment.requests;
             }
         }
-        return parts.values().stream().flatMap(List::stream).toList();
+        return lacking;
+    }
+
+    /** The lost segments whose requests no other segment has. */
+    synchronized List<Segment> lacking() {
+        return lost.isEmpty()
+                ? List.of()
+                : covering(0, Long.MAX_VALUE, Step.DAY, lost.values()).stream()
+                        .filter(segment -> segment.equals(lost.get(periodOf(segment)))
+                                && requests(parts(segment)) < segment.requests)
+                        .toList();
+    }
+
+    /** What this node has of the period and origin of this segment. */
+    private synchronized List<Segment> parts(Segment period) {
+        return covering(period.start, period.start + period.step.seconds, period.step).stream()
+                .filter(part -> part.origin == period.origin)
+                .toList();
+    }
+
+    /** A sum lacks what its parts lack, also after they have expired. */
+    private synchronized void sumUpLosses(Step step, long until) {
+        if (!lost.isEmpty()) {
+            noteLost(byPeriod(covering(0, until, step, lost.values()), step).entrySet().stream()
+                    .map(period -> new Segment(
+                            step, period.getKey().start, period.getKey().origin, requests(period.getValue())))
+                    .toList());
+        }
     }
 
     private static Segment periodOf(Segment segment) {
@@ -310,11 +547,13 @@ final class UsageStore {
                     sumUp(period.getKey(), period.getValue());
                 }
             }
+            sumUpLosses(step, step.floor(settled));
         }
         flush(); // the parts of a sum must stay until it is on the disk
         for (Step step : Step.values()) {
-            trim(step, longer(step).floor(settled));
+            limit(step, longer(step).floor(settled));
         }
+        trim();
     }
 
     private void sumUp(Segment period, List<Segment> parts) throws IOException {
@@ -345,17 +584,19 @@ final class UsageStore {
 
     /** The counts of one of {@link #exported}. Not while {@link #compact} runs. */
     Optional<Content> export(Segment period) throws IOException {
-        List<Segment> parts = covering(period.start, period.start + period.step.seconds, period.step).stream()
-                .filter(part -> part.origin == period.origin)
-                .toList();
+        List<Segment> parts = parts(period);
         if (parts.isEmpty()) {
             return Optional.empty();
         }
-        return parts.get(0).step == period.step ? get(period) : Optional.of(sum(period, parts));
+        Optional<Content> content = parts.get(0).step == period.step ? get(period) : Optional.of(sum(period, parts));
+        if (content.map(read -> read.segment.requests).orElse(0L) < requests(parts)) {
+            throw new DamagedException("a file of usage was damaged while the backup was written");
+        }
+        return content;
     }
 
     /** @param summedUntil later segments are not part of a longer one yet, and must stay */
-    private synchronized void trim(Step step, long summedUntil) throws IOException {
+    private synchronized void limit(Step step, long summedUntil) {
         List<Stored> newestFirst = of(step).descendingMap().values().stream()
                 .flatMap(origins -> origins.values().stream())
                 .toList();
@@ -371,10 +612,17 @@ final class UsageStore {
                         Instant.ofEpochSecond(until));
             }
         }
-        for (Stored stored : newestFirst) {
-            if (stored.segment.start < keptSince(step)) {
-                delete(stored);
-            }
+    }
+
+    /** The inventory comes first, so that a crash leaves no file that seems to be missing. */
+    private synchronized void trim() throws IOException {
+        List<Stored> expired = Stream.of(Step.values())
+                .flatMap(step -> of(step).headMap(keptSince(step)).values().stream())
+                .flatMap(origins -> origins.values().stream())
+                .toList();
+        tryWriteInventory();
+        for (Stored stored : expired) {
+            delete(stored);
         }
     }
 }

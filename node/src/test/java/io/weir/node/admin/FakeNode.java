@@ -32,6 +32,7 @@ import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Snapshots;
 import io.weir.node.status.DiagnosticsTest;
+import io.weir.node.storage.VerificationResource;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.testkit.FakePorts;
@@ -169,6 +170,17 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 new NoExplanations(),
                 () -> CompletableFuture.completedFuture(Map.of()),
                 DiagnosticsTest.resource(logCalls, names()),
+                new VerificationResource(logCalls, new VerificationResource.Cluster() {
+                    @Override
+                    public List<String> older() {
+                        return List.of();
+                    }
+
+                    @Override
+                    public CompletionStage<?> compare(String id) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                }),
                 () -> new NodeResources(0, 1, 3, 100, 2, 100, false),
                 backups,
                 consumers);

@@ -39,6 +39,7 @@ import io.weir.protocol.admin.StoredReport;
 import io.weir.protocol.admin.TokensReport;
 import io.weir.protocol.admin.UpstreamsReport;
 import io.weir.protocol.admin.UsageReport;
+import io.weir.protocol.admin.VerificationReport;
 import io.weir.protocol.admin.VersionsReport;
 import io.weir.protocol.admin.WhatIfReport;
 import java.lang.reflect.RecordComponent;
@@ -133,6 +134,8 @@ class OpenApiTest {
             Map.entry("Errors", ErrorsReport.class),
             Map.entry("Diagnostics", DiagnosticsReport.class),
             Map.entry("DiagnosticCheck", DiagnosticsReport.Check.class),
+            Map.entry("Verification", VerificationReport.class),
+            Map.entry("VerificationCheck", VerificationReport.Check.class),
             Map.entry("PeriodicTask", DiagnosticsReport.Task.class),
             Map.entry("ErrorGroup", ErrorsReport.Group.class),
             Map.entry("AffectedConsumer", ErrorsReport.Affected.class),

@@ -30,6 +30,8 @@ class RolesTest {
         "GET /v1/cluster: viewer",
         "GET /v1/status: viewer",
         "GET /v1/diagnostics: viewer",
+        "POST /v1/verifications: operator",
+        "GET /v1/verifications/{id}: viewer",
         "GET /v1/events: viewer",
         "GET /v1/whoami: viewer",
         "DELETE /v1/cluster/cut-off/{name}: operator",

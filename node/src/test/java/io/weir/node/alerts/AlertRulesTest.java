@@ -14,6 +14,7 @@ import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.AlertsReport;
+import io.weir.protocol.admin.StatusReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -103,6 +104,8 @@ class AlertRulesTest {
                                 new ClusterErrors.Denials(8, List.of("a", "b", "c", "d"))),
                         () -> endpoints,
                         () -> Map.of("shop", 10.0, "api", 80.0),
+                        () -> CompletableFuture.completedFuture(List.of(new StatusReport.Finding(
+                                "warning", "node", "gw-2", "found damage: sessions is damaged", "", ""))),
                         NOW::get)
                 .read(TestErrors.rule(when, "[]" + more));
     }
@@ -120,6 +123,7 @@ class AlertRulesTest {
                 "budget(orders, 50%) < 41% | budget(orders, 50%) < 39%",
                 "limited(tight) > 7 | limited(tight) > 8",
                 "unhealthy(backend) >= 50% | unhealthy(backend) > 1",
+                "storage(*) > 0 | storage(*) > 1",
                 "expiry(*) < 14d | expiry(*) < 9d"
             })
     void measuresEachSignal(String met, String notMet) {

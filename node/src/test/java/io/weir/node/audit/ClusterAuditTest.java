@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.admin.AuditLog.Event;
 import io.weir.node.admin.AuditLog.Receipt;
 import io.weir.node.support.SmallDisk;
+import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.AuditReport.Entry;
@@ -24,6 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterAuditTest {
     @TempDir
@@ -173,10 +176,33 @@ class ClusterAuditTest {
         again.add(AuditLine.of(entry(1, again.last())));
         again.flush();
         List<String> lines = Files.readAllLines(file);
+        assertThat(file.resolveSibling("cut")).isNotEmptyFile();
         assertThat(lines).hasSize(2);
         assertThat(AuditLine.firstBroken(lines)).isEqualTo(-1);
         assertThat(AuditLine.read(lines.get(1)).orElseThrow().previous())
                 .isEqualTo(AuditLine.read(lines.get(0)).orElseThrow().hash());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"audit.jsonl, true", "synced, false"})
+    void aDamagedJournalIsSetAsideAndTheChainGoesOn(String name, boolean deletionShows) throws Exception {
+        Path file = directory.resolve("audit/audit.jsonl");
+        AuditJournal journal = AuditJournal.open(file, 1 << 20, 2, disk);
+        for (int i = 0; i < 20; i++) {
+            journal.add(AuditLine.of(entry(i, journal.last())));
+            journal.flush();
+        }
+        String whole = Files.readString(file);
+        DamageTrials.run(
+                directory,
+                file.resolveSibling(name),
+                deletionShows,
+                check -> ClusterAudit.verify(directory, check),
+                () -> {
+                    assertThat(AuditJournal.open(file, 1 << 20, 2, disk).last()).isEqualTo(journal.last());
+                    assertThat(Files.readString(file)).isIn(whole, "");
+                    return Files.size(file) > 0;
+                });
     }
 
     private static Event event(String who, String resource, List<String> changes) {

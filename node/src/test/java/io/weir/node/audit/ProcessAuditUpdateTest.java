@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.TestCli;
 import io.weir.policy.api.testkit.Await;
 import java.io.File;
 import java.io.IOException;
@@ -45,6 +46,11 @@ class ProcessAuditUpdateTest {
                     () -> "the old node lists all", () -> entries(cluster, 1).equals(entries(cluster, 0)));
             entries = entries(cluster, 1);
             assertThat(entries).hasSizeGreaterThanOrEqualTo(2 * AuditStore.MIN_BATCH);
+
+            assertThat(TestCli.run(cluster, folder, folder.resolve("first/admin-token"), 0, "doctor --verify"))
+                    .containsPattern("node-0 +log +ok")
+                    .containsPattern("node-1 +all +skipped");
+            assertThat(cluster.get(0, "/v1/status")).contains("tables without checksums: consumers");
 
             cluster.update(1);
             change(cluster, 1, "after");

@@ -1,20 +1,33 @@
 package io.weir.node.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.node.support.FileCheck;
+import io.weir.node.testkit.DamageTrials;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RevisionStoreTest {
     @TempDir
+    private Path dataDir;
+
+    @SuppressWarnings("NullAway.Init")
     private Path directory;
+
+    @BeforeEach
+    void createFolder() throws IOException {
+        directory = Files.createDirectory(dataDir.resolve("config"));
+    }
 
     @Test
     void documentsAreForTheNodesUserAlone() throws IOException {
@@ -88,15 +101,32 @@ class RevisionStoreTest {
         assertThat(RevisionStore.open(directory).state().live()).isEqualTo(105);
     }
 
-    @Test
-    void aDamagedFileIsNamed() throws IOException {
-        RevisionStore store = RevisionStore.open(directory);
-        store.adopt(mark(1), "{}");
-        Path file = directory.resolve("revision-1");
-        Files.writeString(file, Files.readString(file).replace("{}", "{ }"));
-        assertThatThrownBy(() -> RevisionStore.open(directory))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining(file.toString());
+    @ParameterizedTest
+    @CsvSource({"state, false", "revision-1, false", "revision-2, true"})
+    void aDamagedFileIsSetAside(String name, boolean deletionShows) throws IOException {
+
+        RevisionStore written = RevisionStore.open(directory);
+        written.adopt(mark(1), "one");
+        written.adopt(mark(2), "two");
+        DamageTrials.run(
+                dataDir,
+                directory.resolve(name),
+                deletionShows,
+                check -> RevisionStore.verify(directory, check),
+                () -> {
+                    assertThat(RevisionStore.salvage(directory).orElseThrow().text())
+                            .isEqualTo(name.equals("revision-2") && !isIntact(directory) ? "one" : "two");
+                    RevisionStore store = RevisionStore.open(directory);
+                    Map<String, ConfigMark> kept = store.kept();
+                    assertThat(Map.of("1", mark(1), "2", mark(2))).containsAllEntriesOf(kept);
+                    store.live()
+                            .ifPresent(live -> assertThat(live).isEqualTo(new RevisionStore.Stored(mark(2), "two")));
+                    return kept.size() == 2 && store.live().isPresent();
+                });
+    }
+
+    private static boolean isIntact(Path folder) throws IOException {
+        return RevisionStore.verify(folder, new FileCheck());
     }
 
     private static ConfigMark mark(long number) {

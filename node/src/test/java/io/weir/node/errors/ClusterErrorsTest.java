@@ -10,6 +10,7 @@ import io.weir.node.state.NodeResources;
 import io.weir.node.support.RecordTexts;
 import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.testkit.Allocations;
+import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.MemoryEntries;
 import io.weir.node.testkit.TestErrors;
@@ -163,6 +164,26 @@ class ClusterErrorsTest {
         ClusterErrors restarted = open(callsOfA.join("b"));
         fail(restarted, "", 1);
         assertThat(groups(restarted).get(0).count()).isEqualTo(6);
+    }
+
+    @Test
+    void aReportSaysThatADamagedFileHadGroups(@TempDir Path dataDir) throws IOException {
+        fail(b, "", 5);
+        String id = change(b, Action.COMMENT, Duration.ZERO).group().id();
+        Path errors = Files.createDirectory(dataDir.resolve("errors"));
+        Path file = Files.copy(folder.resolve("b/groups-" + id.charAt(0)), errors.resolve("groups-" + id.charAt(0)));
+        DamageTrials.run(dataDir, file, false, check -> ErrorStore.verify(errors, check), () -> {
+            new ErrorStore(errors, "b", () -> true).load(now.get());
+            ErrorStore restarted = new ErrorStore(errors, "b", () -> true);
+            restarted.load(now.get());
+            boolean exact = restarted
+                    .groups()
+                    .anyMatch(
+                            group -> group.detail(now.get(), List.of()).group().count() == 5);
+            assertThat(restarted.groups()).hasSize(exact ? 1 : 0);
+            assertThat(restarted.warnings(now.get())).hasSize(exact ? 0 : 1);
+            return exact;
+        });
     }
 
     @Test

@@ -163,7 +163,7 @@ class DamagedFilesTest {
     private Map<String, String> recovered(Damage damage, Path file, int at, String loss) throws IOException {
         reset();
         damage.inflict(file, at);
-        LogRecovery.Result result = LogRecovery.run(folder, folder, "a", 1);
+        LogRecovery.Result result = LogRecovery.run(folder, folder, "a", 1, sets -> List.of());
         assertThat(String.join("; ", result.losses())).contains(loss);
         assertThat(result.kept().resolve("log/tables")).isNotEmptyDirectory();
         return start();

@@ -2,6 +2,7 @@ package io.weir.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.DamageTrials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,15 +16,18 @@ class ContactsTest {
     private static final String OTHER = "pekko://weir@[fd00::12]:7400";
 
     @Test
-    void remembersTheCoreNodesAndSkipsDamagedLines(@TempDir Path folder) throws IOException {
+    void remembersTheCoreNodesAndSetsADamagedFileAside(@TempDir Path folder) throws IOException {
         assertThat(KnownCores.read(folder).exists()).isFalse();
         KnownCores known = new KnownCores("id", List.of(ONE, OTHER));
+        Files.writeString(folder.resolve("cores"), "id\n" + ONE + "\n" + OTHER + "\n"); // as release 0.4.0 does
 
-        assertThat(known.write(folder)).isTrue();
         assertThat(KnownCores.read(folder)).isEqualTo(known);
-
-        Files.writeString(folder.resolve("cores"), "id\r\npekko://we\0\0\r\n" + ONE + "\r\n");
-        assertThat(KnownCores.read(folder)).isEqualTo(new KnownCores("id", List.of(ONE)));
+        assertThat(folder.resolve("cores")).content().startsWith("id\n#weir1 ");
+        DamageTrials.run(folder, folder.resolve("cores"), false, check -> KnownCores.verify(folder, check), () -> {
+            KnownCores read = KnownCores.read(folder);
+            assertThat(read).isIn(known, KnownCores.NONE);
+            return read.exists();
+        });
     }
 
     @Test

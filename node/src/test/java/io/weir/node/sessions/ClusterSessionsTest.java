@@ -8,8 +8,9 @@ import io.weir.node.cluster.Services;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.support.SealedFile;
+import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.InProcessCluster;
-import io.weir.node.testkit.Logged;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.cluster.SessionMessage;
 import java.io.IOException;
@@ -17,8 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -368,8 +369,7 @@ class ClusterSessionsTest {
     }
 
     @Test
-    void aSessionThatWasIdleForTooLongIsForgottenAndADamagedFileCountsAsNone(@TempDir Path directory)
-            throws IOException {
+    void aSessionThatWasIdleForTooLongIsForgottenAndADamagedFileIsSetAside(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("sessions");
         SessionKey key = new SessionKey("u", "k");
         SessionCache cache = new SessionCache(10, () -> {});
@@ -380,11 +380,16 @@ class ClusterSessionsTest {
         assertThat(SessionFile.open(file).find(new SessionKey("v", "k"), 100_000))
                 .isNull();
 
-        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 40));
-        try (Logged log = Logged.of(SessionFile.class.getName())) {
-            assertThat(SessionFile.open(file).find(key, 100_000)).isNull();
-            assertThat(log.lines()).singleElement().asString().contains(file + " cannot be read");
-        }
+        DamageTrials.run(directory, file, false, check -> SessionFile.verify(file, check), () -> {
+            Optional<SessionCopies.Copy> found =
+                    Optional.ofNullable(SessionFile.open(file).find(key, 139_000));
+            found.ifPresent(copy -> assertThat(copy).isEqualTo(new SessionCopies.Copy("a:1", 59_000)));
+            return found.isPresent();
+        });
+
+        // As release 0.4.0 writes it.
+        Files.write(file, SealedFile.unseal(Files.readAllBytes(file), 0).orElseThrow());
+        assertThat(SessionFile.open(file).find(key, 139_000)).isNotNull();
     }
 
     private static ClusterSessions start(InProcessCluster cluster, int index, Path directory) {

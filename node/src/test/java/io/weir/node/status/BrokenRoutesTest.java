@@ -58,7 +58,7 @@ class BrokenRoutesTest {
         }
         Instant now = START.plusSeconds(60L * rows.size() - 1);
         UsageReport report =
-                new UsageReport("", "", rows.get(0).figures(), null, rows, 0, 0, List.of(), List.of(), List.of());
+                new UsageReport("", "", rows.get(0).figures(), null, rows, 0, 0, List.of(), List.of(), List.of(), 0);
 
         List<String> found = BrokenRoutes.of(BrokenRoutes.recent(history, now), report, now).stream()
                 .map(finding -> finding.name() + " " + finding.text())

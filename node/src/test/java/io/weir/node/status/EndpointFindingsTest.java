@@ -39,7 +39,7 @@ class EndpointFindingsTest {
                     null, Map.of("upstream", "app", "endpoint", "" + rows.size()), figures, null, null));
         }
         UsageReport report =
-                new UsageReport("", "", rows.get(0).figures(), null, rows, 0, 0, List.of(), List.of(), List.of());
+                new UsageReport("", "", rows.get(0).figures(), null, rows, 0, 0, List.of(), List.of(), List.of(), 0);
         assertThat(EndpointFindings.of(report))
                 .map(found -> found.name() + " " + found.text())
                 .isEqualTo(expected == null ? List.of() : List.of(expected));

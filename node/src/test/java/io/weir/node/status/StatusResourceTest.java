@@ -312,7 +312,7 @@ class StatusResourceTest {
                 status == 404,
                 null,
                 null);
-        assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of()), NOW).stream()
+        assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of(), List.of()), NOW).stream()
                         .map(Finding::text)
                         .findAny())
                 .isEqualTo(Optional.ofNullable(expected));

@@ -32,6 +32,7 @@ import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
+import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.FakePorts;
@@ -77,6 +78,7 @@ class MetricsDocumentTest {
             usage.registerMetrics(metrics);
             SentMessages.of(system).registerMetrics(metrics);
             Voters.get(system).registerMetrics(metrics);
+            new ClusterStorage(system, new LocalCalls("a"), folder).registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
             new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system()).registerMetrics(metrics);

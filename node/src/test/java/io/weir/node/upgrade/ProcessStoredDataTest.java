@@ -9,12 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.storage.DataFiles;
 import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.admin.VerificationReport;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -23,6 +26,7 @@ import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Collectors;
@@ -176,6 +180,11 @@ class ProcessStoredDataTest {
         try (Reader values = Files.newBufferedReader(folder.resolve(StoredData.GENERATED))) {
             generated.load(values);
         }
+        Path first = folder.resolve("node-0");
+        Map<Path, byte[]> before = DamageTrials.contents(first);
+        assertThat(DataFiles.verifyStopped(first)).isNotEmpty().allMatch(check -> check.status()
+                .equals(VerificationReport.OK));
+        assertThat(DamageTrials.contents(first)).containsExactlyEntriesOf(before);
         return new StoredData(folder, release, WRITTEN.plus(Duration.ofMinutes(10)));
     }
 

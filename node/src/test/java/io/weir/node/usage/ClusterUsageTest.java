@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.Worker;
+import io.weir.node.testkit.Damage;
+import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.usage.ClusterUsage.Query;
 import io.weir.node.usage.ClusterUsage.Selection;
+import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.UsageReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -281,6 +286,84 @@ class ClusterUsageTest {
             Files.writeString(file, "not what was written");
         }
         assertThat(report(first).total().requests()).isOne();
+        assertThat(report(first).lost()).isZero();
+    }
+
+    /** A stopped node with 3 requests in one minute, and 2 in the next. Returns the file of the first. */
+    private Path stoppedWithTwoMinutes() throws IOException {
+        Node node = start("a");
+        for (int requests : new int[] {3, 2}) {
+            for (int i = 0; i < requests; i++) {
+                node.loop.accept(request("r", "", 200, 1));
+            }
+            report(node);
+            now = now.plusSeconds(60);
+        }
+        node.usage.close();
+        return files("a").stream().sorted().findFirst().orElseThrow();
+    }
+
+    @Test
+    void theSumAndTheLossAddUpWhateverHappensToAFile() throws IOException {
+        Path minute = stoppedWithTwoMinutes();
+        Path usage = folder.resolve("a");
+        for (Path file : List.of(minute, UsageInventory.file(usage))) {
+            DamageTrials.run(folder, file, file.equals(minute), check -> ClusterUsage.verify(usage, check), () -> {
+                List<Long> read = new ArrayList<>();
+                long lost = new UsageStore(usage, maxBytes, () -> now)
+                        .read(
+                                0,
+                                now.getEpochSecond(),
+                                Step.DAY,
+                                content -> read.add(content.segment().requests()));
+                assertThat(read.stream().mapToLong(requests -> requests).sum() + lost)
+                        .isEqualTo(5);
+                return lost == 0;
+            });
+        }
+    }
+
+    @Test
+    void aLossOutlastsRestartsAndSumsAndReachesNewNodesAndBackups() throws IOException {
+        Damage.FLIPPED_BIT.inflict(stoppedWithTwoMinutes(), 9);
+        for (Duration later : List.of(Duration.ZERO, Duration.ofHours(2), Duration.ofDays(3), Duration.ofDays(100))) {
+            now = now.plus(later);
+            Node node = start("a");
+            node.usage.compact().join();
+            assertThat(report(node))
+                    .returns(2L, report -> report.total().requests())
+                    .returns(3L, UsageReport::lost);
+
+            assertThat(node.usage.export().toCompletableFuture().join().crashes())
+                    .extracting(UsageReport.Crash::node)
+                    .contains(UsageReport.Crash.DAMAGED_DISK);
+            node.usage.close();
+        }
+        start("a");
+        assertThat(report(start("b")).lost()).isEqualTo(3);
+        assertThat(new Quarantine(folder).folders()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crashes", "counting"})
+    void aDamagedNoteOfCrashesIsSetAside(String name) throws IOException {
+        Path usage = Files.createDirectory(folder.resolve("usage"));
+        Worker disk = new Worker("test");
+        // As release 0.4.0 writes it.
+        Files.writeString(usage.resolve("crashes"), "b 2026-11-30T10:00:00Z 2026-11-30T10:01:00Z\n");
+        new CrashLog(usage, network, disk, () -> now).onTraffic();
+        disk.stop();
+        DamageTrials.run(folder, usage.resolve(name), false, check -> ClusterUsage.verify(usage, check), () -> {
+            List<UsageReport.Crash> crashes = new CrashLog(usage, network, disk, () -> now)
+                    .ofAllNodes()
+                    .toCompletableFuture()
+                    .join();
+            assertThat(crashes).extracting(UsageReport.Crash::node).contains(network.self());
+            return crashes.stream()
+                    .map(UsageReport.Crash::from)
+                    .toList()
+                    .equals(List.of("2026-11-30T10:00:00Z", START.toString()));
+        });
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.weir.policy.api;
 
 import io.weir.config.model.Policy;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -61,6 +63,19 @@ public interface Caches {
      * @param alone whether no other node could have issued a purge
      */
     default void trust(BooleanSupplier current, BooleanSupplier alone) {}
+
+    /** Reads all files of the caches on disk, and drops the damaged ones. Blocks. */
+    default List<Verified> verify() throws IOException {
+        return List.of();
+    }
+
+    /** Reads the caches below the data directory of a stopped node, and changes nothing. Blocks. */
+    default List<Verified> verifyStopped() throws IOException {
+        return List.of();
+    }
+
+    /** The folder of one cache, and its damaged files. */
+    record Verified(Path folder, List<Path> damaged) {}
 
     /** Statistics for each cache policy. */
     default List<Stats> stats() {

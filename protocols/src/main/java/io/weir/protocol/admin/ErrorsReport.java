@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param total the matching groups, before {@code limit}
  * @param missing the nodes whose last seconds may be absent
  * @param unknown a sentence for each filter that names nothing
+ * @param warnings a sentence for each loss of stored groups
  */
-public record ErrorsReport(List<Group> groups, int total, List<String> missing, List<String> unknown) {
+public record ErrorsReport(
+        List<Group> groups, int total, List<String> missing, List<String> unknown, List<String> warnings) {
+    public ErrorsReport {
+        warnings = Objects.requireNonNullElse(warnings, List.of()); // release 0.4.0 sends none
+    }
     /**
      * @param type a problem type such as {@code no-route}, {@code upstream-response} or {@code reset}
      * @param status 0 for a reset

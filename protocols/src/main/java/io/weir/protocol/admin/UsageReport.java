@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param missing nodes whose last seconds may be absent
  * @param unknown a sentence for each filter that names nothing
  * @param crashes those that may have lost some seconds of the period
+ * @param lost requests of the period, and of the one that it is compared with, that damaged files had. Filters do not apply to it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UsageReport(
@@ -28,25 +29,28 @@ public record UsageReport(
         long merged,
         List<String> missing,
         List<String> unknown,
-        List<Crash> crashes) {
-
+        List<Crash> crashes,
+        long lost) {
     public UsageReport withUnknown(List<String> names) {
-        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, names, crashes);
+        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, names, crashes, lost);
     }
 
     /** A copy in whose rows the values of one dimension are replaced. */
     public UsageReport withValues(String dimension, UnaryOperator<String> replacement) {
         List<Row> replaced =
                 rows.stream().map(row -> row.withValue(dimension, replacement)).toList();
-        return new UsageReport(from, to, total, previous, replaced, moreRows, merged, missing, unknown, crashes);
+        return new UsageReport(from, to, total, previous, replaced, moreRows, merged, missing, unknown, crashes, lost);
     }
 
     public UsageReport withCrashes(List<Crash> found) {
-        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, unknown, found);
+        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, unknown, found, lost);
     }
 
     /** A node ended without handing over its counts, at some time from {@code from} to {@code to}. */
-    public record Crash(String node, String from, String to) {}
+    public record Crash(String node, String from, String to) {
+        /** The {@code node} of a period that a restored backup lacks because files were damaged. */
+        public static final String DAMAGED_DISK = "(damaged-disk)";
+    }
 
     /**
      * @param errors responses from 500 on

@@ -14,6 +14,7 @@ import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -102,6 +103,12 @@ final class CacheStore {
         }
         noted.forEach(opened::note);
         opened.start(before);
+    }
+
+    /** Empty without a disk. Blocks. */
+    Optional<Caches.Verified> verify() throws IOException {
+        DiskTier known = disk;
+        return known == null ? Optional.empty() : known.verify();
     }
 
     /** Releases the disk for a successor with the same policy name. Completes after the last access. */

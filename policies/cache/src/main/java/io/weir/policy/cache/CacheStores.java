@@ -9,6 +9,9 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.PeerDirectory;
 import io.weir.policy.api.PeerDirectory.CachePeer;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
+import io.weir.policy.cache.disk.DiskLog;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -29,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheStores implements Caches {
     private static final int CLOSE_SECONDS = 3;
+    private static final int MAX_DEPTH = 8;
 
     /**
      * Appended to a policy fingerprint when the discriminator must match exactly. Release 0.1.0 could return another
@@ -239,6 +245,31 @@ public final class CacheStores implements Caches {
     @Override
     public List<Caches.Found> find(String url, int max) {
         return named().stream().flatMap(store -> store.find(url, max).stream()).toList();
+    }
+
+    @Override
+    public List<Caches.Verified> verify() throws IOException {
+        List<Caches.Verified> all = new ArrayList<>();
+        for (CacheStore store : named()) {
+            store.verify().ifPresent(all::add);
+        }
+        return all;
+    }
+
+    @Override
+    public List<Caches.Verified> verifyStopped() throws IOException {
+        List<Caches.Verified> all = new ArrayList<>();
+        Path root = folder;
+        if (root != null) {
+            try (Stream<Path> marks = Files.find(
+                    root, MAX_DEPTH, (file, attributes) -> file.endsWith("alive") && attributes.isRegularFile())) {
+                for (Path mark : marks.sorted().toList()) {
+                    Path own = Objects.requireNonNull(mark.getParent());
+                    all.add(new Caches.Verified(own, DiskLog.verify(own)));
+                }
+            }
+        }
+        return all;
     }
 
     @Override

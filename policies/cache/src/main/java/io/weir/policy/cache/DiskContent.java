@@ -14,6 +14,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,6 +42,7 @@ final class DiskContent {
     private final List<Marker> before = new ArrayList<>();
     private final PurgeSyncMarker.Mark mark;
     private long firstOfThisRun;
+    private boolean wasDamaged;
 
     /** A purge from an earlier run of the node. */
     private record Marker(long place, Purge purge) {}
@@ -59,7 +61,8 @@ final class DiskContent {
     /** Loads existing content if it may still be valid; {@link #settle} makes the final decision. */
     static DiskContent open(DiskLog log, PurgeSyncMarker alive, long nowMillis) throws IOException {
         DiskContent content = new DiskContent(log, alive.read());
-        if (!content.mark.isRecent(nowMillis) || !content.isReadable()) {
+        content.wasDamaged = content.mark.isRecent(nowMillis) && !content.isReadable();
+        if (!content.mark.isRecent(nowMillis) || content.wasDamaged) {
             alive.invalidate();
             content.index.clear();
             content.before.clear();
@@ -86,7 +89,7 @@ final class DiskContent {
         try {
             return log.read(this::found);
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("the cache files on disk cannot be read and are deleted", e);
+            LOG.debug("the cache files on disk cannot be read", e);
             return false;
         }
     }
@@ -99,6 +102,22 @@ final class DiskContent {
             case PURGE -> before.add(new Marker(place, new Purge(Purge.Kind.valueOf(in.readUTF()), in.readUTF())));
             default -> throw new IOException("a record of the unknown kind " + kind);
         }
+    }
+
+    /** Whether the content of earlier runs was dropped because of damage. */
+    boolean wasDamaged() {
+        return wasDamaged;
+    }
+
+    /** Also drops all that is older, because the damaged part may have been a purge. */
+    void dropDamaged(List<Path> files) throws IOException {
+        long end = files.stream().mapToLong(DiskLog::after).max().orElse(0);
+        index.dropBelow(end);
+        log.dropDamaged(end);
+    }
+
+    void noteLengths() throws IOException {
+        log.noteLengths();
     }
 
     boolean has(long hash) {

@@ -2,10 +2,12 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
+import io.weir.policy.cache.disk.DiskLog;
 import io.weir.policy.cache.disk.PurgeSyncMarker;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,7 +48,6 @@ final class DiskTier {
 
     private final AtomicLong pendingBytes = new AtomicLong();
     private final LongAdder found = new LongAdder();
-    private final LongAdder corrupt = new LongAdder();
 
     /**
      * The cluster state that decides whether disk content is valid.
@@ -143,7 +144,9 @@ final class DiskTier {
         }
         try {
             DiskContent.DiskRead response = known.read(key, System.currentTimeMillis());
-            corrupt.add(response.corrupt() ? 1 : 0);
+            if (response.corrupt()) {
+                writer.damaged("a response is fetched again");
+            }
             CacheValue held = response.held();
             if (held instanceof CachedResponse stored && purged.test(stored)
                     || pending.containsKey(CacheSlot.hash(key))) {
@@ -268,6 +271,19 @@ final class DiskTier {
         }
     }
 
+    /** Reads all files, and drops the damaged ones. Blocks. */
+    Optional<Caches.Verified> verify() throws IOException {
+        if (writer.ready() == null) {
+            return Optional.empty();
+        }
+        List<Path> damaged = DiskLog.verify(writer.folder());
+        if (!damaged.isEmpty()) {
+            writer.damaged("its older responses are deleted");
+            writer.submit(to -> to.dropDamaged(damaged));
+        }
+        return Optional.of(new Caches.Verified(writer.folder(), damaged));
+    }
+
     /** Waits for all queued writes. For tests. */
     void flush() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -295,6 +311,6 @@ final class DiskTier {
                 off || known == null ? 0 : known.bytes(),
                 maxBytes,
                 found.sum(),
-                corrupt.sum());
+                writer.damaged());
     }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,8 @@ final class DiskWriter implements Runnable {
     private final PurgeSyncMarker alive;
     private final LinkedBlockingQueue<Work> work = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final AtomicLong damaged = new AtomicLong();
+    private volatile long quietUntilNanos = System.nanoTime();
     private volatile @Nullable DiskContent ready;
     private volatile boolean ours;
     private volatile boolean off;
@@ -54,6 +57,9 @@ final class DiskWriter implements Runnable {
         try (DiskLog log = DiskLog.open(folder, maxBytes)) {
             ours = true;
             DiskContent opened = DiskContent.open(log, alive, System.currentTimeMillis());
+            if (opened.wasDamaged()) {
+                damaged("its responses are deleted");
+            }
             prepare(opened);
             writeLoop(opened);
         } catch (IOException | RuntimeException e) {
@@ -87,6 +93,7 @@ final class DiskWriter implements Runnable {
         while (!off) {
             long now = System.currentTimeMillis();
             if (now - said >= ALIVE_EVERY_MILLIS && trust.current().getAsBoolean()) {
+                to.noteLengths();
                 alive.write(now, trust.alone().getAsBoolean());
                 said = now;
             }
@@ -133,6 +140,24 @@ final class DiskWriter implements Runnable {
         }
     }
 
+    /** Counts damage, and logs it at most once a minute. */
+    void damaged(String consequence) {
+        long count = damaged.incrementAndGet();
+        long now = System.nanoTime();
+        if (now - quietUntilNanos >= 0) {
+            quietUntilNanos = now + TimeUnit.MINUTES.toNanos(1);
+            LOG.warn("cache {}: a file in {} is damaged, and {} ({} so far)", name, folder, consequence, count);
+        }
+    }
+
+    long damaged() {
+        return damaged.get();
+    }
+
+    Path folder() {
+        return folder;
+    }
+
     /** The number of queued operations. */
     int waiting() {
         return work.size();
@@ -140,7 +165,11 @@ final class DiskWriter implements Runnable {
 
     /** Flushes pending writes and accepts no more. */
     CompletableFuture<Void> close() {
-        submit(to -> off = true); // after all pending writes
+        // After all pending writes.
+        submit(to -> {
+            off = true;
+            to.noteLengths();
+        });
         return ended;
     }
 

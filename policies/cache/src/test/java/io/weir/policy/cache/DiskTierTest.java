@@ -392,7 +392,7 @@ final class DiskTierTest {
 
     /** A small store with a purge: each byte of it changed, one at a time, and the end cut off at each byte. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"flipped", "cut off"})
+    @CsvSource({"flipped", "cut off", "shortened later"})
     void nothingWrongIsFoundWhateverHappensToAByte(String what) throws IOException {
         MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         PurgeLog purges = new PurgeLog();
@@ -414,6 +414,7 @@ final class DiskTierTest {
         }
         byte[] good = Files.readAllBytes(log);
         byte[] alive = Files.readAllBytes(root.resolve("alive"));
+        byte[] lengths = Files.readAllBytes(root.resolve("lengths"));
         int found = 0;
         for (int at = 0; at < good.length; at++) {
             byte[] bad = what.equals("flipped") ? good.clone() : Arrays.copyOf(good, at);
@@ -423,9 +424,34 @@ final class DiskTierTest {
             clear();
             Files.write(log, bad);
             Files.write(root.resolve("alive"), alive);
+            Files.deleteIfExists(root.resolve("lengths"));
+            if (!what.equals("cut off")) { // a crash before the lengths were noted
+                Files.write(root.resolve("lengths"), lengths);
+                assertEquals(List.of(log), DiskLog.verify(root), what + " at " + at);
+            }
             found += check(what, at);
         }
-        assertTrue(found > good.length / 2, "most of it is still found: " + found);
+        assertTrue(
+                what.equals("shortened later") ? found == 0 : found > good.length / 2,
+                "most of it is still found: " + found);
+    }
+
+    @Test
+    void aVerificationDropsDamagedFilesAndCountsThem() throws IOException {
+        DiskTier disk = open(root, new PurgeLog());
+        put(new MemoryTier(1 << 20, new CacheStats()), disk, 1, 60);
+        disk.flush();
+        Path log = root.resolve("00000001.log");
+        byte[] bytes = Files.readAllBytes(log);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(log, bytes);
+
+        assertEquals(List.of(log), disk.verify().orElseThrow().damaged());
+        disk.flush();
+        assertEquals(List.of(), disk.verify().orElseThrow().damaged());
+        assertNull(load(disk, key(1)));
+        assertEquals(1, disk.stats().corrupt());
+        end(disk);
     }
 
     private void clear() throws IOException {

@@ -154,7 +154,10 @@ export const trafficColumns = (report) => [
 ].filter(Boolean).map(awaiting(report));
 
 /** Why the figures of a report may be too low for a bill. */
-export const Gaps = ({ report: { crashes = [], total, merged }, billing }) => html`
+export const Gaps = ({ report: { crashes = [], total, merged, lost }, billing }) => html`
   ${billing && merged > 0 && html`<p class="notice warning">The rarest consumers are merged here. For bills, use <code>weir consumer usage</code>.</p>`}
-  ${crashes.slice(0, 3).map(({ node, from, to }) => html`<p class="notice warning">${node} crashed between ${format.time(from)} and ${format.time(to)}. Its last seconds may be missing.</p>`)}
+  ${lost > 0 && html`<p class="notice warning">These figures are too low: damaged files had ${format.plural(lost, 'request')} of this period.</p>`}
+  ${crashes.slice(0, 3).map(({ node, from, to }) => node === '(damaged-disk)'
+    ? html`<p class="notice warning">Requests between ${format.time(from)} and ${format.time(to)} are missing, because files were damaged.</p>`
+    : html`<p class="notice warning">${node} crashed between ${format.time(from)} and ${format.time(to)}. Its last seconds may be missing.</p>`)}
   ${total.unclassified > 0 && html`<p class="notice warning">Weir 0.2.0 counted ${format.plural(total.unclassified, 'request')}, which Forwarded, Denied and Cost leave out.</p>`}`;

@@ -32,7 +32,8 @@ function Groups({ query, status }) {
     </div>
     <${Card} title=${result.data ? format.plural(result.data.total, 'group') : 'Groups'}
       aside=${html`<${Tabs} label="State" name="state" value=${state} options=${STATES} />`}>
-      <${Loaded} result=${result}>${({ groups, total, unknown }) => html`
+      <${Loaded} result=${result}>${({ groups, total, unknown, warnings }) => html`
+        ${warnings?.map((text) => html`<p class="notice warning">${text}</p>`)}
         ${unknown?.map((text) => html`<p class="more">${text}</p>`)}
         <${GroupTable} groups=${groups} consumer=${query.consumer} empty="No errors match this selection." />
         ${groups.length < total && html`<p class="more">

@@ -2,21 +2,28 @@ package io.weir.policy.cache.disk;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +33,14 @@ import org.jspecify.annotations.Nullable;
  * records supersede earlier ones. At startup the node scans all records, skipping bodies, and starts a new segment.
  *
  * <p>A truncated record at the end of a segment is a write interrupted by a crash, and the scan continues with the next
- * segment. Any other corruption invalidates the whole log, because a purge may have been lost.
+ * segment, unless the file {@code lengths} shows that the segment was longer. Any other corruption invalidates the whole log, because a
+ * purge may have been lost.
  *
  * <p>One thread opens, appends and closes; any number read.
  */
 public final class DiskLog implements AutoCloseable {
+    private static final String LENGTHS = "lengths";
+    private static final int MAX_LENGTHS_BYTES = 16 << 20;
     private static final int SEGMENTS = 16;
     private static final long MIN_SIZE = 64L << 10;
     private static final long MAX_SIZE = 64L << 20;
@@ -46,6 +56,9 @@ public final class DiskLog implements AutoCloseable {
     private int last;
     /** Segments from earlier runs are never appended to. */
     private boolean begun;
+
+    /** The content of the file {@code lengths}. */
+    private String noted = "";
 
     public record Found(int kind, byte[] meta, byte[] body) {}
 
@@ -86,7 +99,7 @@ public final class DiskLog implements AutoCloseable {
         return new DiskLog(folder, maxBytes, lockFile);
     }
 
-    private List<Integer> numbers() throws IOException {
+    private static List<Integer> numbers(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .filter(name -> name.matches("\\d{8}\\.log"))
@@ -105,7 +118,9 @@ public final class DiskLog implements AutoCloseable {
         byNumber.clear();
         bytes.set(0);
         begun = false;
-        for (int number : numbers()) {
+        Files.deleteIfExists(folder.resolve(LENGTHS));
+        noted = "";
+        for (int number : numbers(folder)) {
             last = Math.max(last, number);
             Files.deleteIfExists(Segment.file(folder, number));
         }
@@ -114,7 +129,7 @@ public final class DiskLog implements AutoCloseable {
     /** Scans the log. Returns false if it is corrupt and must be dropped. */
     public boolean read(Reader reader) throws IOException {
         int expected = -1;
-        for (int number : numbers()) {
+        for (int number : numbers(folder)) {
             Segment segment = Segment.open(folder, number);
             inOrder.add(segment);
             byNumber.put(number, segment);
@@ -125,7 +140,94 @@ public final class DiskLog implements AutoCloseable {
             }
             expected = number + 1;
         }
+        return shortened(folder).isEmpty();
+    }
+
+    /** Records how long the segments are, so that the next start can tell a loss from an interrupted write. */
+    public void noteLengths() throws IOException {
+        String text = inOrder.stream()
+                .map(segment -> segment.number() + " " + segment.length() + "\n")
+                .collect(Collectors.joining());
+        if (!text.equals(noted)) {
+            Path next = folder.resolve(LENGTHS + ".next");
+            Files.deleteIfExists(next);
+            Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.writeString(next, checksum(text) + text);
+            Files.move(
+                    next, folder.resolve(LENGTHS), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            noted = text;
+        }
+    }
+
+    private static String checksum(String lengths) {
+        return "weir-lengths 1 " + DiskRecord.sum(ByteBuffer.wrap(lengths.getBytes(StandardCharsets.ISO_8859_1)))
+                + "\n";
+    }
+
+    /** The last file that has lost its end, or is missing after one that exists. The oldest segments may be gone. */
+    private static Optional<Path> shortened(Path folder) throws IOException {
+        Path file = folder.resolve(LENGTHS);
+        String text;
+        try (InputStream in = Files.newInputStream(file)) {
+            text = new String(in.readNBytes(MAX_LENGTHS_BYTES), StandardCharsets.ISO_8859_1);
+        } catch (NoSuchFileException ofAnEarlierRelease) {
+            return Optional.empty();
+        }
+        String lengths = text.substring(text.indexOf('\n') + 1);
+        if (!text.equals(checksum(lengths) + lengths)) {
+            return Optional.of(file);
+        }
+        Optional<Path> found = Optional.empty();
+        for (String line : lengths.lines().toList()) {
+            int number = Integer.parseInt(line.substring(0, line.indexOf(' ')));
+            Path segment = Segment.file(folder, number);
+            // The length of a missing file is 0.
+            if (segment.toFile().length() < Long.parseLong(line.substring(line.indexOf(' ') + 1))
+                    && numbers(folder).stream().anyMatch(existing -> existing <= number)) {
+                found = Optional.of(segment);
+            }
+        }
+        return found;
+    }
+
+    /** Reads all records of a directory with their bodies, and returns the damaged files. Changes nothing; a writer may run. */
+    public static List<Path> verify(Path folder) throws IOException {
+        List<Path> damaged = new ArrayList<>();
+        for (int number : numbers(folder)) {
+            try {
+                Segment segment = Segment.open(folder, number);
+                try {
+                    if (!isIntact(segment)) {
+                        damaged.add(Segment.file(folder, number));
+                    }
+                } finally {
+                    segment.close();
+                }
+            } catch (NoSuchFileException dropped) {
+                // It was the oldest one.
+            }
+        }
+        shortened(folder).filter(file -> !damaged.contains(file)).ifPresent(damaged::add);
+        return damaged;
+    }
+
+    private static boolean isIntact(Segment segment) throws IOException {
+        List<Long> places = new ArrayList<>();
+        if (!read(segment, (kind, meta, place) -> places.add(place))) {
+            return false;
+        }
+        for (long place : places) {
+            if (read(segment, place) == null) {
+                return false;
+            }
+        }
         return true;
+    }
+
+    /** The position after a file that {@link #verify} has returned. */
+    public static long after(Path damaged) {
+        String name = String.valueOf(damaged.getFileName());
+        return name.equals(LENGTHS) ? 0 : place(Integer.parseInt(name.substring(0, 8)) + 1, 0);
     }
 
     private static boolean read(Segment segment, Reader reader) throws IOException {
@@ -179,6 +281,14 @@ public final class DiskLog implements AutoCloseable {
         return segment;
     }
 
+    /** Drops all segments before this position, even the current one, and notes the lengths anew. */
+    public void dropDamaged(long place) throws IOException {
+        begin();
+        dropBelow(place);
+        noted = "";
+        noteLengths();
+    }
+
     /** Returns the position at or after which all later records are written. */
     public long beginSegment() throws IOException {
         return place(begin().number(), 0);
@@ -217,9 +327,10 @@ public final class DiskLog implements AutoCloseable {
     /** Null if the record is deleted or corrupt. */
     public @Nullable Found read(long place) throws IOException {
         Segment segment = byNumber.get((int) (place >>> PLACE_BITS));
-        if (segment == null) {
-            return null;
-        }
+        return segment == null ? null : read(segment, place);
+    }
+
+    private static @Nullable Found read(Segment segment, long place) throws IOException {
         long at = place & 0xFFFFFFFFL;
         byte[] bytes = segment.read(at, DiskRecord.HEADER);
         DiskRecord.Header header = bytes == null ? null : DiskRecord.read(ByteBuffer.wrap(bytes));

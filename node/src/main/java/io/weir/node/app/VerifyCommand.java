@@ -1,0 +1,66 @@
+package io.weir.node.app;
+
+import io.weir.node.storage.DataFiles;
+import io.weir.node.support.Quarantine;
+import io.weir.protocol.admin.VerificationReport;
+import io.weir.protocol.admin.VerificationReport.Check;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code weir doctor --verify --data-dir DIR}. The launcher gives all other forms of {@code doctor} to the client of the admin API. */
+@Command(
+        name = "doctor",
+        description = {
+            "Reads all that a stopped node has stored, and changes nothing.",
+            "Exit status: 0 intact, 1 damaged or not all was read, 2 error."
+        },
+        mixinStandardHelpOptions = true)
+final class VerifyCommand implements Callable<Integer> {
+    private static final int DAMAGED = 1;
+    private static final int ERROR = 2;
+    private static final String ROW = "%-13s  %-10s  %6s  %12s  %s";
+
+    @Option(names = "--verify", required = true, description = "Verify the checksums of all files.")
+    @SuppressWarnings("UnusedVariable") // picocli requires it
+    private boolean verify;
+
+    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's data directory.")
+    private Path dataDir = Path.of("");
+
+    @Override
+    public Integer call() {
+        try {
+            DataDirectory held = DataDirectory.openToRead(dataDir);
+            try {
+                return verify(System.out);
+            } finally {
+                held.close();
+            }
+        } catch (IOException e) {
+            System.err.println("weir doctor: " + e.getMessage());
+            return ERROR;
+        }
+    }
+
+    private int verify(PrintStream out) throws IOException {
+        List<Check> checks = new ArrayList<>();
+        if (Recovery.isLogGone(dataDir) && !Recovery.remembersCluster(dataDir)) {
+            checks.add(new Check("", DataFiles.LOG, VerificationReport.DAMAGED, 0, 0, Recovery.logGone(dataDir)));
+        }
+        checks.addAll(DataFiles.verifyStopped(dataDir));
+        out.println(ROW.formatted("PART", "STATUS", "FILES", "BYTES", "DETAIL"));
+        checks.forEach(check ->
+                out.println(ROW.formatted(check.part(), check.status(), check.files(), check.bytes(), check.detail())
+                        .stripTrailing()));
+        for (Path kept : new Quarantine(dataDir).folders()) {
+            out.println("Found earlier, and kept in " + kept + ": " + Quarantine.reason(kept));
+        }
+        return checks.stream().allMatch(check -> check.status().equals(VerificationReport.OK)) ? 0 : DAMAGED;
+    }
+}

@@ -1,0 +1,88 @@
+package io.weir.node.storage;
+
+import io.weir.node.log.LogStatus;
+import io.weir.node.log.Peer;
+import io.weir.protocol.admin.StatusReport.Finding;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Something that an operator should know about the files of a node. */
+record StorageProblem(String node, Kind kind, String text) {
+    enum Kind {
+        REPAIRING,
+        WAITING,
+        DAMAGED,
+        DIFFERENT,
+        KEPT,
+        UNCHECKED
+    }
+
+    Finding finding() {
+        boolean critical = kind == Kind.WAITING || kind == Kind.DAMAGED || kind == Kind.DIFFERENT;
+        return new Finding(critical ? "critical" : "warning", "node", node, text, "", "");
+    }
+
+    /** Those of a core node, and of the voters that wait beside it: they are no members, and cannot report their own. */
+    static List<StorageProblem> ofLog(LogStatus log, Path dataDir) {
+        String self = log.self().name();
+        List<StorageProblem> found = new ArrayList<>();
+        if (!log.repairing().isEmpty()) {
+            found.add(
+                    log.hasLeader() || log.fellows().stream().anyMatch(peer -> peer.role() != Peer.Role.APART)
+                            ? new StorageProblem(
+                                    self, Kind.REPAIRING, "repairing itself from the other voters: " + log.repairing())
+                            : new StorageProblem(
+                                    self, Kind.WAITING, "waiting for a majority to admit it: " + log.repairing()));
+        }
+        if (!log.damage().isEmpty()) {
+            found.add(new StorageProblem(
+                    self,
+                    Kind.DAMAGED,
+                    "cannot repair its files: " + log.damage()
+                            + (log.voters().size() == 1
+                                    ? ". Stop the node, and run weir recover " + dataDir
+                                    : ". That needs a majority of other voters")));
+        }
+        if (!log.comparison().problem().isEmpty()) {
+            found.add(new StorageProblem(
+                    self, Kind.DIFFERENT, "inconsistent: " + log.comparison().problem()));
+        }
+        for (Peer peer : log.hasLeader() ? List.<Peer>of() : log.alive()) {
+            if (peer.stored() == 0
+                    && log.voters().stream()
+                            .anyMatch(voter -> !voter.alive() && voter.name().equals(peer.name()))) {
+                found.add(new StorageProblem(
+                        peer.name(),
+                        Kind.WAITING,
+                        "waiting for a majority to admit it: it has lost its log; its /health/ready has the reason"));
+            }
+        }
+        return found;
+    }
+
+    /**
+     * @param folders those of the {@link Quarantine}, oldest first
+     * @param reason that of the last one
+     */
+    static StorageProblem ofKept(String node, List<Path> folders, String reason) {
+        return new StorageProblem(
+                node,
+                Kind.KEPT,
+                "found damage: " + reason + ". Check the disk, then delete "
+                        + folders.get(folders.size() - 1)
+                        + (folders.size() == 1
+                                ? ""
+                                : folders.size() == 2
+                                        ? " and the folder beside it"
+                                        : " and the " + (folders.size() - 1) + " folders beside it"));
+    }
+
+    static StorageProblem ofUnchecked(String node, List<String> tables) {
+        return new StorageProblem(
+                node,
+                Kind.UNCHECKED,
+                "tables without checksums: " + String.join(", ", tables)
+                        + ". They get them when no member or voter runs 0.4.0");
+    }
+}

@@ -1,0 +1,141 @@
+package io.weir.node.storage;
+
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.Release;
+import io.weir.node.log.Command;
+import io.weir.node.log.Housekeeping;
+import io.weir.node.storage.Verifier.Progress;
+import io.weir.protocol.admin.VerificationReport;
+import io.weir.protocol.admin.VerificationReport.Check;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/verifications}. Each node keeps its own result, so any node can report them all. */
+public final class VerificationResource implements AdminExtension {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final NodeCalls calls;
+    private final Cluster cluster;
+
+    /** What a verification needs of the members and the log. */
+    public interface Cluster {
+        /** The members that run release 0.4.0. */
+        List<String> older();
+
+        /** Asks the voters for a digest of all of their state. */
+        CompletionStage<?> compare(String id);
+
+        static Cluster of(ActorSystem<?> system) {
+            return new Cluster() {
+                @Override
+                public List<String> older() {
+                    return Members.of(system).all().stream()
+                            .filter(member -> !Release.V0_5_0.isReachedBy(member))
+                            .map(Members::name)
+                            .toList();
+                }
+
+                @Override
+                public CompletionStage<?> compare(String id) {
+                    return ClusterLog.get(system)
+                            .write(Command.of(List.of(Housekeeping.thoroughComparison(id))), ClusterLog.TIMEOUT);
+                }
+            };
+        }
+    }
+
+    public VerificationResource(NodeCalls calls, Cluster cluster) {
+        this.calls = calls;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add(
+                        "POST",
+                        "/v1/verifications",
+                        AdminRole.OPERATOR,
+                        "makes all nodes verify what they store",
+                        this::start)
+                .add(
+                        "GET",
+                        "/v1/verifications/{id}",
+                        AdminRole.VIEWER,
+                        "what the nodes have read, and what is damaged",
+                        this::progress);
+    }
+
+    private CompletionStage<HttpResponse> start(AdminRequest call) {
+        call.allowQuery();
+        String id = UUID.randomUUID().toString();
+        List<String> older = cluster.older();
+        return callUpdated(older, Verifier.START, new Verifier.Start(id, older.isEmpty()))
+                .thenCompose(
+                        replies -> (older.isEmpty() ? cluster.compare(id) : CompletableFuture.completedFuture(true))
+                                // Without a majority, the voters report that they have not compared.
+                                .handle((written, failure) -> AdminResponses.json(202, report(id, replies, older))));
+    }
+
+    private CompletionStage<HttpResponse> progress(AdminRequest call) {
+        call.allowQuery();
+        String id = call.segment("id");
+        List<String> older = cluster.older();
+        return callUpdated(older, Verifier.PROGRESS, id).thenApply(replies -> {
+            if (replies.byNode().values().stream().noneMatch(Progress::known)) {
+                throw AdminException.of(
+                        404,
+                        "not-found",
+                        "There is no such verification",
+                        "Each node keeps the last 8 until it restarts.");
+            }
+            return AdminResponses.json(200, report(id, replies, older));
+        });
+    }
+
+    private <Q> CompletionStage<NodeCalls.Replies<Progress>> callUpdated(
+            List<String> older, NodeCalls.Topic<Q, Progress> topic, Q request) {
+        return calls.gather(
+                calls.members().stream().filter(node -> !older.contains(node)).toList(),
+                node -> calls.call(node, topic, request, TIMEOUT));
+    }
+
+    static VerificationReport report(String id, NodeCalls.Replies<Progress> replies, List<String> older) {
+        List<Check> checks = new ArrayList<>();
+        replies.byNode().forEach((node, progress) -> {
+            checks.addAll(progress.checks());
+            if (!progress.known()) {
+                checks.add(new Check(
+                        node,
+                        "all",
+                        VerificationReport.INCOMPLETE,
+                        0,
+                        0,
+                        "it has missed the request, or has restarted"));
+            }
+        });
+        older.forEach(node -> checks.add(new Check(
+                node,
+                "all",
+                VerificationReport.SKIPPED,
+                0,
+                0,
+                "it runs 0.4.0; until it is updated, the voters do not compare their state")));
+        return new VerificationReport(
+                id, replies.byNode().values().stream().anyMatch(Progress::running), checks, replies.missing());
+    }
+}

@@ -1,0 +1,27 @@
+package io.weir.protocol.admin;
+
+import java.util.List;
+
+/**
+ * {@code POST /v1/verifications} and {@code GET /v1/verifications/{id}}.
+ *
+ * @param running whether any node is still reading
+ * @param missing the members that did not reply
+ */
+public record VerificationReport(String id, boolean running, List<Check> checks, List<String> missing) {
+    public static final String OK = "ok";
+    public static final String DAMAGED = "damaged";
+    public static final String DIFFERENT = "different";
+
+    /** The check has failed for another reason than damage. */
+    public static final String INCOMPLETE = "incomplete";
+
+    /** A node of release 0.4.0 cannot take part. */
+    public static final String SKIPPED = "skipped";
+
+    /**
+     * @param part a kind of files, or {@code comparison}
+     * @param files with {@code bytes}, what was read
+     */
+    public record Check(String node, String part, String status, int files, long bytes, String detail) {}
+}
