@@ -114,8 +114,21 @@ final class Clients {
 
     /** Not recorded. */
     List<Host> voters(Host host) {
-        List<String> names =
-                body(admin(host, "GET", "/v1/cluster", "")).path("voters").findValuesAsText("name");
+        return hosts(body(admin(host, "GET", "/v1/cluster", "")).path("voters"));
+    }
+
+    /** Empty unless this node leads. Not recorded. */
+    List<Host> votersIfLeader(Host host) {
+        JsonNode voters = body(admin(host, "GET", "/v1/cluster", "")).path("voters");
+        return voters.valueStream()
+                        .anyMatch(voter -> voter.path("leader").asBoolean()
+                                && voter.path("name").asText().equals(host.toString()))
+                ? hosts(voters)
+                : List.of();
+    }
+
+    private static List<Host> hosts(JsonNode voters) {
+        List<String> names = voters.findValuesAsText("name");
         return Host.ALL.stream().filter(one -> names.contains(one.toString())).toList();
     }
 

@@ -1,9 +1,17 @@
 package io.weir.node.faults;
 
+import io.weir.node.testkit.Damage;
 import io.weir.node.testkit.Namespaces;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 
 /** The small disk of one host. It is mounted in the mount namespace of the run, and ends with it. */
 final class Disk {
@@ -68,6 +76,57 @@ final class Disk {
     void erase() {
         shell("umount \"$disk\"");
         format();
+    }
+
+    /**
+     * Damages up to three files, most of them of the log, and returns what it did. No process may use the disk.
+     */
+    List<String> damage(Random random) {
+        List<String> done = new ArrayList<>();
+        for (int count = 1 + random.nextInt(3); count > 0; count--) {
+            String wanted = List.of("log/entries", "log-synced", "tables/.*", "tables/.*\\.sst", ".*", ".*")
+                    .get(random.nextInt(6));
+            Damage damage = Damage.values()[random.nextInt(Damage.values().length)];
+            double where = random.nextInt(3) == 0 ? 1 : random.nextDouble();
+            int choice = random.nextInt(1 << 20);
+            List<Path> files = files(".*/" + wanted);
+            if (!files.isEmpty()) {
+                done.add(inflict(damage, files.get(choice % files.size()), where));
+            }
+        }
+        return done;
+    }
+
+    String damageLog() {
+        return inflict(Damage.ZEROED_BLOCK, folder.resolve("data/log/entries"), 1);
+    }
+
+    /** @param where from 0 for its first byte to 1 for its last */
+    private String inflict(Damage damage, Path file, double where) {
+        try {
+            int at = (int) (where * (Files.size(file) - 1));
+            damage.inflict(file, at);
+            shell("sync -f \"$disk\"");
+            return damage + " at " + at + " of " + folder.relativize(file);
+        } catch (IOException e) {
+            return damage + " of " + folder.relativize(file) + " failed: " + e.getMessage(); // the disk may be full
+        }
+    }
+
+    /** Without what the node has set aside. */
+    private List<Path> files(String pattern) {
+        try (Stream<Path> all = Files.walk(folder.resolve("data"))) {
+            return all.filter(file -> file.toString().matches(pattern)
+                            && !file.toString().contains("/damaged/")
+                            && file.toFile().isFile()
+                            && file.toFile().length() > 0)
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The open loop device keeps the content until the namespace ends. */

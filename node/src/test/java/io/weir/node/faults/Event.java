@@ -33,6 +33,14 @@ sealed interface Event {
         }
     }
 
+    /** What a fault has done to a file. */
+    record Damaged(long at, Host host, String what) implements Event {
+        @Override
+        public String toString() {
+            return host + ": " + what;
+        }
+    }
+
     /** No change is under way from now on, so all nodes must have the same keys. */
     record ChangesEnded(long at) implements Event {}
 

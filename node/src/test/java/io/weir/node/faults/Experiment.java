@@ -84,7 +84,8 @@ final class Experiment {
                 folder,
                 schedule.map(Schedule::discovery).orElse(Discovery.SEEDS),
                 ext4,
-                name.equals(Scenario.NEW_CORES.toString()))) {
+                name.equals(Scenario.NEW_CORES.toString())
+                        || schedule.filter(Schedule::autoRoles).isPresent())) {
             try {
                 if (schedule.isPresent()) {
                     run.follow(schedule.get(), seed);

@@ -7,7 +7,7 @@ import java.util.Locale;
  * A fault or its repair.
  *
  * @param others for a cut: the hosts at the other end of the links
- * @param seconds for a clock: its new distance from the true time
+ * @param seconds for a clock: its new distance from the true time. For damage: the seed that chooses it
  */
 record Fault(Kind kind, List<Host> hosts, List<Host> others, int seconds) {
     enum Kind {
@@ -32,6 +32,14 @@ record Fault(Kind kind, List<Host> hosts, List<Host> others, int seconds) {
         FREE_DISK,
         /** Only while the node is down. */
         ERASE_DISK,
+        /** Flips bits, zeroes or removes blocks, and cuts or deletes files. Only while the node is down. */
+        DAMAGE_FILES,
+        /** Zeroes the last block of the log. Only while the node is down. */
+        DAMAGE_LOG,
+        /** No repair: the node starts, but is expected to wait for the operator. */
+        START_IN_VAIN,
+        /** The operator starts the node with {@code --form-cluster}. */
+        FORM_CLUSTER,
         /** A new address. Only while the node is down. */
         MOVE,
         STEP_CLOCK,
@@ -48,6 +56,14 @@ record Fault(Kind kind, List<Host> hosts, List<Host> others, int seconds) {
 
         Fault between(List<Host> hosts, List<Host> others) {
             return new Fault(this, hosts, others, 0);
+        }
+
+        boolean isStart() {
+            return this == START || this == FORM_CLUSTER;
+        }
+
+        boolean losesFiles() {
+            return this == ERASE_DISK || this == DAMAGE_FILES;
         }
 
         boolean isCrash() {

@@ -21,6 +21,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -124,7 +125,17 @@ final class Machines implements AutoCloseable {
                 end(hosts, "KILL");
                 hosts.forEach(host -> disk(host).dropUnsynced());
             }
-            case START, RESTART -> hosts.forEach(this::start);
+            case START, RESTART, START_IN_VAIN -> hosts.forEach(this::start);
+            case FORM_CLUSTER -> hosts.forEach(host -> start(host, "--form-cluster"));
+            case DAMAGE_FILES -> {
+                Random random = new Random(fault.seconds());
+                hosts.forEach(host -> disk(host)
+                        .damage(random)
+                        .forEach(what -> history.add(new Event.Damaged(history.now(), host, what))));
+            }
+            case DAMAGE_LOG ->
+                hosts.forEach(host -> history.add(
+                        new Event.Damaged(history.now(), host, disk(host).damageLog())));
             case FREEZE -> hosts.forEach(host -> cluster.signal(host.index(), "STOP"));
             case THAW -> hosts.forEach(host -> cluster.signal(host.index(), "CONT"));
             case CUT -> network.drop((from, to) -> crosses(fault, from, to) || crosses(fault, to, from));
@@ -166,11 +177,11 @@ final class Machines implements AutoCloseable {
         hosts.forEach(host -> cluster.node(host.index()).awaitEnd());
     }
 
-    private void start(Host host) {
+    private void start(Host host, String... options) {
         assertThat(cluster.node(host.index()).isAlive())
                 .as(host + " runs already")
                 .isFalse();
-        cluster.startUnready(host.index());
+        cluster.startUnready(host.index(), options);
         running.add(host);
         starting.add(host);
         booting.add(host);

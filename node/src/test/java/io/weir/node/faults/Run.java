@@ -1,5 +1,7 @@
 package io.weir.node.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.weir.node.faults.Event.Change;
 import io.weir.node.faults.Event.ChangesEnded;
 import io.weir.node.faults.Event.Request;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -29,9 +32,11 @@ final class Run implements AutoCloseable {
     private static final long CALM_MILLIS = 10_000;
 
     private static final long WATCH_MILLIS = 300;
+    private static final long CORES_MILLIS = 1_000;
     /** A longer wait for a step of a scenario is not an error: the checker judges what happens then. */
     private static final long PATIENCE_MILLIS = 45_000;
 
+    private static final long ELECTION_MILLIS = 8_000;
     private static final long ALONE_MILLIS = 18_000;
 
     final History history = new History();
@@ -74,6 +79,9 @@ final class Run implements AutoCloseable {
 
     /** Applies the schedule under traffic, which goes on until the cluster has had time to recover. */
     void follow(Schedule schedule, long seed) {
+        if (schedule.autoRoles()) {
+            followCores(awaitCores(Host.C1, List.of()));
+        }
         Workload workload = startWorkload(seed);
         Await.sleep(CALM_MILLIS);
         for (Schedule.Step step : schedule.steps()) {
@@ -88,6 +96,19 @@ final class Run implements AutoCloseable {
         }
         awaitRecovery();
         workload.stop();
+    }
+
+    /** Records the core nodes whenever a leader has three others than before. */
+    private void followCores(List<Host> first) {
+        AtomicReference<List<Host>> known = new AtomicReference<>(first);
+        for (Host host : Host.ALL) {
+            observe(CORES_MILLIS, () -> {
+                List<Host> cores = clients.votersIfLeader(host);
+                if (cores.size() == Host.CORES.size() && !cores.equals(known.getAndSet(cores))) {
+                    history.add(new Event.Injected(history.now(), Kind.NEW_CORES.of(cores)));
+                }
+            });
+        }
     }
 
     Workload startWorkload(long seed) {
@@ -105,6 +126,13 @@ final class Run implements AutoCloseable {
         machines.apply(Kind.START.of(host));
         long end = history.now() + ALONE_MILLIS;
         patiently(() -> machines.hasStarted(host) || history.now() > end);
+    }
+
+    /** Gives nodes the time in which a majority would elect a leader, and fails the run if one becomes ready. */
+    void awaitNoStart(List<Host> hosts) {
+        long end = history.now() + ELECTION_MILLIS;
+        patiently(() -> history.now() > end);
+        assertThat(hosts).as("nodes without a healthy majority").noneMatch(machines::hasStarted);
     }
 
     void awaitStatus(Host host, Predicate<Status> condition) {

@@ -3,12 +3,15 @@ package io.weir.node.faults;
 import static io.weir.node.faults.Event.Operation.ADD;
 import static io.weir.node.faults.Event.Operation.DELETE;
 import static io.weir.node.faults.Event.Operation.REVOKE;
+import static io.weir.node.faults.Fault.Kind.DAMAGE_LOG;
 import static io.weir.node.faults.Fault.Kind.ERASE_DISK;
 import static io.weir.node.faults.Fault.Kind.FILL_DISK;
+import static io.weir.node.faults.Fault.Kind.FORM_CLUSTER;
 import static io.weir.node.faults.Fault.Kind.FREE_DISK;
 import static io.weir.node.faults.Fault.Kind.HEAL;
 import static io.weir.node.faults.Fault.Kind.KILL;
 import static io.weir.node.faults.Fault.Kind.POWER_CUT;
+import static io.weir.node.faults.Fault.Kind.START_IN_VAIN;
 import static io.weir.node.faults.Fault.Kind.STOP;
 import static io.weir.node.faults.Host.C1;
 import static io.weir.node.faults.Host.C2;
@@ -87,6 +90,21 @@ enum Scenario {
             run.clients.change(C1, ADD, "one");
             run.clients.change(C2, ADD, "two");
             run.machines.apply(FREE_DISK.of(C3));
+        }
+    },
+
+    /** Two of three logs lose their end, which has a revocation. Nothing goes on until the operator forms the cluster from the third. */
+    DAMAGED_MAJORITY {
+        @Override
+        void play(Run run) {
+            run.change(C1, ADD, "leaked");
+            run.change(C1, REVOKE, "leaked");
+            run.machines.apply(KILL.of(Host.ALL), DAMAGE_LOG.of(C1, C2), START_IN_VAIN.of(C1, C2, C3));
+            Host.CORES.forEach(core -> run.awaitStatus(core, status -> status.status() != 0));
+            run.awaitNoStart(Host.CORES);
+            Host.CORES.forEach(core -> run.clients.request(core, Route.KEY, "leaked"));
+            run.machines.apply(KILL.of(C1, C2, C3), FORM_CLUSTER.of(C3));
+            run.start(C1, C2, E1, E2);
         }
     },
 

@@ -14,8 +14,10 @@ import java.util.SplittableRandom;
 /**
  * The faults of a seed. They come in episodes: up to three overlapping troubles, their repairs in another order, and a pause that is
  * sometimes too short for a recovery. It ends with all faults repaired. A longer schedule of a seed begins with the shorter one.
+ *
+ * @param autoRoles the cluster chooses the roles, and replaces the core nodes that the faults take away
  */
-record Schedule(Discovery discovery, List<Step> steps) {
+record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
     /** A start, the time that the cluster has to recover, and some more in which it must agree. */
     private static final int RECOVERY_SECONDS = 30;
 
@@ -42,6 +44,9 @@ record Schedule(Discovery discovery, List<Step> steps) {
         CUT_ONE_WAY,
         FILL_DISKS,
         ERASE_DISKS,
+        DAMAGE_AFTER_STOP,
+        DAMAGE_AFTER_POWER_CUT,
+        DAMAGE_WHILE_ALL_ARE_DOWN,
         MOVE_SOME,
         MOVE_ALL,
         STEP_CLOCKS
@@ -50,16 +55,19 @@ record Schedule(Discovery discovery, List<Step> steps) {
     static Schedule of(long seed, Duration length) {
         // Neighbouring seeds would give Random nearly the same first numbers.
         Generator generator = new Generator(
-                new Random(new SplittableRandom(seed).nextLong()), seed % 2 == 0 ? Discovery.SEEDS : Discovery.DNS);
+                new Random(new SplittableRandom(seed).nextLong()),
+                seed % 2 == 0 ? Discovery.SEEDS : Discovery.DNS,
+                Math.floorMod(seed, 4) == 3);
         while (generator.steps.stream().mapToLong(Step::pauseMillis).sum() < length.toMillis()) {
             generator.episode();
         }
-        return new Schedule(generator.discovery, List.copyOf(generator.steps));
+        return new Schedule(generator.discovery, generator.autoRoles, List.copyOf(generator.steps));
     }
 
     private static final class Generator {
         private final Random random;
         private final Discovery discovery;
+        private final boolean autoRoles;
         private final List<Step> steps = new ArrayList<>();
         private final Deque<Trouble> deck = new ArrayDeque<>();
         private final List<Fault> repairs = new ArrayList<>();
@@ -68,7 +76,11 @@ record Schedule(Discovery discovery, List<Step> steps) {
 
         private boolean erased;
 
-        Generator(Random random, Discovery discovery) {
+        /** A node was stopped in order since the last recovery, which can reduce the voters. */
+        private boolean shrunk;
+
+        Generator(Random random, Discovery discovery, boolean autoRoles) {
+            this.autoRoles = autoRoles;
             this.random = random;
             this.discovery = discovery;
         }
@@ -97,6 +109,7 @@ record Schedule(Discovery discovery, List<Step> steps) {
             // A second disk is only erased when the first one has been filled again.
             if (erased || random.nextInt(3) > 0) {
                 pause(RECOVERY_SECONDS, RECOVERY_SECONDS + 3);
+                shrunk = false;
             } else {
                 pause(2, 8);
             }
@@ -138,12 +151,11 @@ record Schedule(Discovery discovery, List<Step> steps) {
                 case ERASE_DISKS -> {
                     List<Host> hosts = some(running);
                     end(Kind.KILL, hosts);
-                    // One core node at most.
-                    add(Kind.ERASE_DISK.of(hosts.stream()
-                            .filter(host -> !host.isCore() || (!erased && host == hosts.get(0)))
-                            .toList()));
-                    erased = true;
+                    add(Kind.ERASE_DISK.of(minority(hosts)));
                 }
+                case DAMAGE_AFTER_STOP -> damage(Kind.STOP, some(running));
+                case DAMAGE_AFTER_POWER_CUT -> damage(Kind.POWER_CUT, some(running));
+                case DAMAGE_WHILE_ALL_ARE_DOWN -> damage(Kind.KILL, all());
                 case MOVE_SOME ->
                     move(some(running.stream()
                             .filter(host -> discovery == Discovery.DNS || !host.isCore())
@@ -159,6 +171,22 @@ record Schedule(Discovery discovery, List<Step> steps) {
             return true;
         }
 
+        private void damage(Kind end, List<Host> hosts) {
+            // After orderly stops of several nodes, one of them can be the only voter.
+            boolean mayLeaveOne = shrunk || end == Kind.STOP && hosts.size() > 1;
+            end(end, hosts);
+            add(new Fault(Kind.DAMAGE_FILES, mayLeaveOne ? List.of() : minority(hosts), List.of(), random.nextInt()));
+        }
+
+        /** Of those that may be core nodes, one at most in an episode. */
+        private List<Host> minority(List<Host> hosts) {
+            List<Host> chosen = hosts.stream()
+                    .filter(host -> !host.isCore() && !autoRoles || !erased && host == hosts.get(0))
+                    .toList();
+            erased = true;
+            return chosen;
+        }
+
         private void move(List<Host> hosts) {
             end(random.nextBoolean() ? Kind.KILL : Kind.STOP, hosts);
             add(Kind.MOVE.of(hosts));
@@ -166,6 +194,7 @@ record Schedule(Discovery discovery, List<Step> steps) {
 
         /** At once, or one after the other. */
         private void end(Kind kind, List<Host> hosts) {
+            shrunk |= kind == Kind.STOP;
             if (random.nextBoolean()) {
                 add(kind.of(hosts));
             } else {

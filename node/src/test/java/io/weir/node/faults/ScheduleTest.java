@@ -28,7 +28,8 @@ class ScheduleTest {
             assertThat(Schedule.of(seed, LONG).steps().stream()
                             .map(step -> step.fault().kind()))
                     .as("seed " + seed)
-                    .containsAll(EnumSet.complementOf(EnumSet.of(Kind.RESTART, Kind.NEW_CORES)));
+                    .containsAll(EnumSet.complementOf(EnumSet.of(
+                            Kind.RESTART, Kind.NEW_CORES, Kind.DAMAGE_LOG, Kind.START_IN_VAIN, Kind.FORM_CLUSTER)));
         }
     }
 
@@ -37,21 +38,23 @@ class ScheduleTest {
         for (long seed = 0; seed < 500; seed++) {
             State state = State.WHOLE;
             int erasedCores = 0;
-            for (Step step : Schedule.of(seed, LONG).steps()) {
+            Schedule schedule = Schedule.of(seed, LONG);
+            for (Step step : schedule.steps()) {
                 Fault fault = step.fault();
                 String place = "seed " + seed + ": " + fault;
                 switch (fault.kind()) {
                     case KILL, POWER_CUT, STOP, FREEZE ->
                         assertThat(fault.hosts()).as(place).allMatch(state::runs);
-                    case START, MOVE, ERASE_DISK ->
+                    case START, MOVE, ERASE_DISK, DAMAGE_FILES ->
                         assertThat(state.down()).as(place).containsAll(fault.hosts());
                     case THAW -> assertThat(state.frozen()).as(place).containsAll(fault.hosts());
                     default -> {}
                 }
                 state = state.after(fault);
-                if (fault.kind() == Kind.ERASE_DISK) {
-                    erasedCores +=
-                            (int) fault.hosts().stream().filter(Host::isCore).count();
+                if (fault.kind().losesFiles()) {
+                    erasedCores += (int) fault.hosts().stream()
+                            .filter(host -> host.isCore() || schedule.autoRoles())
+                            .count();
                     assertThat(erasedCores).as(place).isLessThan(2);
                 } else if (step.awaitsRecovery()) {
                     assertThat(state).as(place).isEqualTo(State.WHOLE);

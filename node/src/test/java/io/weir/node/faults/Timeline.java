@@ -40,7 +40,7 @@ final class Timeline {
             return switch (fault.kind()) {
                 case KILL, POWER_CUT, STOP ->
                     new State(plus(down, hosts), minus(frozen, hosts), cuts, full, wrongClock, cores);
-                case START -> new State(minus(down, hosts), frozen, cuts, full, wrongClock, cores);
+                case START, FORM_CLUSTER -> new State(minus(down, hosts), frozen, cuts, full, wrongClock, cores);
                 case FREEZE -> new State(down, plus(frozen, hosts), cuts, full, wrongClock, cores);
                 case THAW -> new State(down, minus(frozen, hosts), cuts, full, wrongClock, cores);
                 case CUT, CUT_ONE_WAY -> new State(down, frozen, plus(cuts, links(fault)), full, wrongClock, cores);
@@ -56,7 +56,7 @@ final class Timeline {
                             fault.seconds() == 0 ? minus(wrongClock, hosts) : plus(wrongClock, hosts),
                             cores);
                 case NEW_CORES -> new State(down, frozen, cuts, full, wrongClock, hosts);
-                case MOVE, RESTART -> this;
+                case MOVE, RESTART, DAMAGE_FILES, DAMAGE_LOG, START_IN_VAIN -> this;
             };
         }
 
@@ -118,7 +118,7 @@ final class Timeline {
         injected = history.all(Injected.class);
         List<Listening> listening = history.all(Listening.class);
         faults = injected.stream()
-                .flatMap(event -> event.fault().kind() != Kind.START
+                .flatMap(event -> !event.fault().kind().isStart()
                         ? Stream.of(event)
                         : event.fault().hosts().stream()
                                 .map(host -> new Injected(booted(event, host, listening), Kind.START.of(host))))
@@ -148,6 +148,10 @@ final class Timeline {
         return faults;
     }
 
+    List<Host> cores(long at) {
+        return during(at, at).iterator().next().cores();
+    }
+
     /** Whether this held at some moment of the period. */
     boolean sometime(long from, long to, Predicate<State> condition) {
         return during(from, to).stream().anyMatch(condition);
@@ -162,7 +166,10 @@ final class Timeline {
         return last(
                 injected,
                 at,
-                fault -> fault.hosts().contains(host) && (fault.kind() == Kind.START || fault.kind() == Kind.RESTART));
+                fault -> fault.hosts().contains(host)
+                        && (fault.kind().isStart()
+                                || fault.kind() == Kind.RESTART
+                                || fault.kind() == Kind.START_IN_VAIN));
     }
 
     /** The time of the last such fault or repair until then. */

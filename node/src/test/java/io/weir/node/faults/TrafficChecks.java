@@ -76,7 +76,9 @@ final class TrafficChecks {
     private boolean mayBeForgotten(Request first, Request next) {
         long stored = Math.min(next.end(), first.end() + SESSION_STORED_MILLIS);
         return timeline.hadNoCore(first.at(), next.end())
-                && Host.CORES.stream().anyMatch(core -> timeline.hit(core, first.at(), stored, Kind::isCrash));
+                && timeline.cores(first.at()).stream()
+                        .anyMatch(core -> timeline.hit(core, first.at(), stored, Kind::isCrash)
+                                || timeline.hit(core, first.at(), next.end(), Kind::losesFiles));
     }
 
     private List<Violation> usage() {
@@ -118,7 +120,7 @@ final class TrafficChecks {
         long from = request.at();
         long written = request.end() + USAGE_WRITTEN_MILLIS;
         long copied = request.end() + USAGE_COPIED_MILLIS;
-        if (timeline.hit(host, from, END, kind -> kind == Kind.ERASE_DISK)) {
+        if (timeline.hit(host, from, END, Kind::losesFiles)) {
             return timeline.onMajoritySide(host, from, copied)
                     && !timeline.sometime(from, copied, state -> !state.full().isEmpty());
         }

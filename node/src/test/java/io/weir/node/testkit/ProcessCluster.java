@@ -190,11 +190,11 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts a node again that has ended, and does not wait. */
-    public void startUnready(int node) {
+    public void startUnready(int node, String... options) {
         if (node == nodes.size()) {
-            nodes.add(startNode(node));
+            nodes.add(startNode(node, options));
         } else {
-            nodes.set(node, startNode(node));
+            nodes.set(node, startNode(node, options));
         }
     }
 
@@ -227,8 +227,9 @@ public final class ProcessCluster implements AutoCloseable {
         return send(authorized(node, path).DELETE());
     }
 
-    private JvmChild startNode(int node) {
+    private JvmChild startNode(int node, String... options) {
         List<String> arguments = new ArrayList<>(List.of("node"));
+        arguments.addAll(List.of(options));
         String seeds = IntStream.range(0, clusterPorts.size())
                 .filter(seed -> !more.contains(seed + ":weir.node.role=edge"))
                 .mapToObj(seed -> host(seed) + ":" + clusterPorts.get(seed))
