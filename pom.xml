@@ -54,6 +54,7 @@
     <weir.test.jit>1</weir.test.jit>
     <weir.test.timeout>10m</weir.test.timeout>
     <weir.specs.phase>process-test-resources</weir.specs.phase>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <!-- LMDB and the io_uring/epoll transports reach into java.nio; the launcher passes the same flags. -->
     <weir.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</weir.jvm.opens>
   </properties>
@@ -74,7 +75,7 @@
       <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>1.4.5</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.5</version></dependency>
       <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>4.16</version></dependency>
-      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.8.1</version></dependency>
+      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>0.9.3</version></dependency>
       <dependency><groupId>com.datadoghq</groupId><artifactId>sketches-java</artifactId><version>0.8.3</version></dependency>
       <!-- Only the scripts in these five are used. DashboardFiles has the versions of the first four in its paths. -->

@@ -138,6 +138,17 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
+            <id>rocksdb</id>
+            <goals><goal>single</goal></goals>
+            <phase>package</phase>
+            <configuration>
+              <finalName>rocksdbjni-${rocksdb.version}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <descriptors><descriptor>src/main/assembly/rocksdb.xml</descriptor></descriptors>
+            </configuration>
+          </execution>
+          <execution>
             <id>distribution</id>
             <goals><goal>single</goal></goals>
             <phase>package</phase>

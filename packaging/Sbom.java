@@ -60,11 +60,21 @@ public final class Sbom {
                     jniUtil()),
             // Otherwise Netty's own C code, which the jar's component stands for.
             new Rule("netty-transport-native-(epoll|io_uring)-.*", jniUtil()),
+            // The library has no versions of the compressors, which Weir does not switch on.
+            new Rule("rocksdbjni-.*",
+                    unversioned("bzip2", "pkg:generic/bzip2"),
+                    unversioned("lz4", "pkg:github/lz4/lz4"),
+                    unversioned("snappy", "pkg:github/google/snappy"),
+                    unversioned("zlib", "pkg:github/madler/zlib"),
+                    unversioned("zstd", "pkg:github/facebook/zstd")),
             new Rule("zstd-jni-.*", read("zstd", "pkg:github/facebook/zstd@v", "win/amd64/.*", "(?<![\\d.])(1\\.\\d+\\.\\d+)\0")),
             npm("codemirror"),
             npm("htm"),
             npm("preact"),
             npm("uplot"));
+
+    /** The build leaves out the native libraries of other platforms, so this jar is not the published one. */
+    private static final String TRIMMED = "rocksdbjni";
 
     private static final Pattern NATIVE_NAME = Pattern.compile(".*\\.(so(\\.[0-9]+)*|dll|dylib|jnilib|a|exe|wasm)");
     /** ELF and Mach-O, for programs without a suffix. */
@@ -141,6 +151,13 @@ public final class Sbom {
                 if (jar.name().equals(nodeJar)) {
                     setHash(node, hash);
                     complete(node, jar);
+                } else if (jar.name().startsWith(TRIMMED + "-")) {
+                    ObjectNode published = byHash.values().stream()
+                            .filter(component -> component.path("name").asText().equals(TRIMMED))
+                            .findFirst()
+                            .orElseThrow(() -> new Incomplete("no component in " + args[0] + " has its name"));
+                    setHash(published, hash);
+                    complete(published, jar);
                 } else if (byHash.containsKey(hash)) {
                     complete(byHash.get(hash), jar);
                 } else {

@@ -9,6 +9,7 @@
     <file><source>${project.basedir}/../README.md</source></file>
     <file><source>${project.basedir}/../CHANGELOG.md</source></file>
     <file><source>${project.basedir}/../SECURITY.md</source></file>
+    <file><source>${project.build.directory}/rocksdbjni-${rocksdb.version}.jar</source><outputDirectory>lib</outputDirectory></file>
   </files>
   <fileSets>
     <fileSet><directory>${project.basedir}/src/main/dist/jvm</directory><outputDirectory>jvm</outputDirectory></fileSet>
@@ -22,6 +23,6 @@
     </fileSet>
   </fileSets>
   <dependencySets>
-    <dependencySet><outputDirectory>lib</outputDirectory><scope>runtime</scope></dependencySet>
+    <dependencySet><outputDirectory>lib</outputDirectory><scope>runtime</scope><excludes><exclude>org.rocksdb:rocksdbjni</exclude></excludes></dependencySet>
   </dependencySets>
 </assembly>

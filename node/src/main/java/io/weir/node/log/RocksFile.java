@@ -22,6 +22,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.LRUCache;
+import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -42,18 +43,16 @@ final class RocksFile implements TableFile {
 
     private static final byte[] FIRST_KEY = {0};
 
+    private static boolean loaded;
+
     private final Path folder;
     private final RocksDB db;
     private final Options options;
     private final boolean writable;
 
-    /** Loaded with the first table that has a file. The objects are shared, and live as long as the process. */
+    /** Use it after {@link #load}. The objects are shared, and live as long as the process. */
     private static final class Library {
         private static final int CACHE_BYTES = 16 << 20;
-
-        static {
-            RocksDB.loadLibrary();
-        }
 
         static final Options CACHED = options(cached(new LRUCache(CACHE_BYTES)));
 
@@ -96,6 +95,24 @@ final class RocksFile implements TableFile {
         }
     }
 
+    /** The library's own temporary file would outlast a process that is killed. */
+    private static synchronized void load() throws IOException {
+        if (!loaded) {
+            Path unpacked =
+                    Files.createTempDirectory(Path.of(System.getProperty("java.io.tmpdir", "/tmp")), "weir-rocksdb");
+            try {
+                NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
+                RocksDB.loadLibrary();
+            } catch (UnsatisfiedLinkError | RuntimeException e) {
+                throw new IOException(
+                        "RocksDB cannot be loaded (expected Linux or macOS on x86-64 or ARM): " + e.getMessage(), e);
+            } finally {
+                Folders.delete(unpacked);
+            }
+            loaded = true;
+        }
+    }
+
     private RocksFile(Path folder, RocksDB db, Options options, boolean writable) {
         this.folder = folder;
         this.db = db;
@@ -105,6 +122,7 @@ final class RocksFile implements TableFile {
 
     /** @param writable otherwise nothing in the folder changes. If so, a missing database is created */
     static RocksFile open(String table, Path folder, boolean writable) throws IOException {
+        load();
         boolean mapped = !table.startsWith(Change.UNFOLLOWED) && !Table.isArchive(table);
         if (writable) {
             PrivateFiles.createFolder(folder);
@@ -128,6 +146,7 @@ final class RocksFile implements TableFile {
 
     /** Reads all of a database that nothing writes to, and returns its position. It maps nothing, since a short file would end the process. */
     static Position verify(Path folder) throws IOException {
+        load();
         RocksFile file = open(folder, Library.CACHED, false);
         try {
             file.db.verifyChecksum();
@@ -298,6 +317,7 @@ final class RocksFile implements TableFile {
 
     /** Passes on the rows that can still be read, in no order, and returns the number of gaps between them. */
     static int salvage(Path folder, Consumer<Row> to) throws IOException {
+        load();
         RocksFile file = open(folder, Library.LENIENT, false);
         try {
             int gaps = 0;

@@ -12,7 +12,7 @@ public record Row(byte[] key, byte[] value) {
     /** The value of a key that has no row. */
     public static final byte[] NONE = {};
 
-    /** LMDB allows 511. */
+    /** The files of release 0.4.0 allow 511. */
     public static final int MAX_KEY_BYTES = 500;
 
     /** The first key after this one. */
