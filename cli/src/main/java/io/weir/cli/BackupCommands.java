@@ -141,9 +141,9 @@ final class BackupCommands {
         add.accept("consumersChanged", "return %d stored consumer%s to earlier keys and fields");
         add.accept("consumersAdded", "add %d stored consumer%s");
         preview.regaining.forEach(
-                name -> undone.add("give the stored consumer " + name + " credentials, groups or a plan back"));
+                name -> undone.add("give the stored consumer " + name + " earlier credentials or attributes back"));
         rows.merge("consumersRegaining", (long) -preview.regaining.size(), Long::sum);
-        add.accept("consumersRegaining", "give %d more stored consumer%s credentials, groups or a plan back");
+        add.accept("consumersRegaining", "give %d more stored consumer%s earlier credentials or attributes back");
         add.accept(
                 "countsLowered",
                 "set back %d quota count%s, by " + requests + (requests == 1 ? " request" : " requests") + " in all");

@@ -3,12 +3,15 @@ package io.weir.config.access;
 import io.weir.config.access.Condition.Kind;
 import io.weir.config.access.Condition.Value;
 import io.weir.config.access.RuleGrants.Alternative;
+import io.weir.config.expression.Variables;
+import io.weir.config.model.AccessRule;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +28,10 @@ public final class Access {
     private final GatewayConfig config;
     private final List<RouteDescription> routes;
     private final boolean hasCustomers;
+
+    /** The policies with an expression that reads the name of the route. */
+    private final Set<String> readingRoute = new HashSet<>();
+
     private final Map<List<?>, List<Grant>> known = new HashMap<>();
     private final IdentityHashMap<List<Grant>, List<Grant>> shown = new IdentityHashMap<>();
 
@@ -32,7 +39,18 @@ public final class Access {
     public Access(GatewayConfig config, boolean storedCustomers) {
         this.config = config;
         routes = RouteDescription.of(config);
-        hasCustomers = storedCustomers || config.policies().stream().anyMatch(Policy::signsUpConsumers);
+        hasCustomers = storedCustomers
+                || config.policies().stream()
+                        .anyMatch(policy -> !policy.offeredPlans().isEmpty());
+        for (Policy policy : config.policies()) {
+            if (policy instanceof Policy.Authorize authorize
+                    && authorize
+                            .rule()
+                            .has(rule -> rule instanceof AccessRule.Cel cel
+                                    && cel.variables().contains(Variables.ROUTE))) {
+                readingRoute.add(policy.name());
+            }
+        }
     }
 
     GatewayConfig config() {
@@ -64,7 +82,11 @@ public final class Access {
         List<Condition> place = place(route.match());
         List<Policy> guards = route.policies().stream().filter(Access::decides).toList();
         return known.computeIfAbsent(
-                List.of(guards.stream().map(Policy::name).toList(), place, route.needsRuleForCustomers()),
+                List.of(
+                        guards.stream().map(Policy::name).toList(),
+                        place,
+                        route.needsRuleForCustomers(),
+                        guards.stream().map(Policy::name).anyMatch(readingRoute::contains) ? route.name() : ""),
                 any -> compile(route, guards, place));
     }
 
@@ -98,12 +120,14 @@ public final class Access {
         }
         List<LoginGrants.Entry> entries = List.of(LoginGrants.Entry.ANONYMOUS);
         List<Alternative> rules = List.of(Alternative.ALWAYS);
+        RuleGrants alternatives =
+                new RuleGrants(Map.of(Variables.ROUTE, route.name(), Variables.HEADERS, headerSources(guards)));
         Optional<Grant> others = Optional.of(Grant.ANYONE.with(place));
         for (Policy policy : guards) {
             if (policy instanceof Policy.Authenticate authenticate) {
                 entries = LoginGrants.of(authenticate);
             } else if (policy instanceof Policy.Authorize authorize) {
-                rules = RuleGrants.and(
+                rules = alternatives.and(
                         rules, authorize.rule(), Policy.isImplied(policy.name()) ? "plans" : policy.name());
             } else {
                 others = others.flatMap(grant -> grant.and(ofGuard(policy).by(policy.name())));
@@ -119,6 +143,20 @@ public final class Access {
         }
         Set<Set<Condition>> seen = new HashSet<>();
         return all.stream().filter(grant -> seen.add(grant.conditions())).toList();
+    }
+
+    /** The headers that a rule gets from other guards, in place of the client's. */
+    private static Set<Object> headerSources(List<Policy> guards) {
+        Set<Object> sources = new HashSet<>();
+        for (Policy guard : guards) {
+            PolicyKind.of(guard).usesOf(guard).stream()
+                    .filter(use -> use.role() == Use.Role.WRITES)
+                    .forEach(use -> sources.add(use.name()));
+            if (guard instanceof Policy.Authenticate authenticate) {
+                sources.addAll(authenticate.forward().entrySet());
+            }
+        }
+        return sources;
     }
 
     private static Grant ofGuard(Policy policy) {

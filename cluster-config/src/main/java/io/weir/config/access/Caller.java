@@ -3,7 +3,6 @@ package io.weir.config.access;
 import io.weir.config.access.Condition.Kind;
 import io.weir.config.access.Login.CredentialType;
 import io.weir.config.expression.Variables;
-import io.weir.config.model.AccessRule;
 import io.weir.config.model.Consumer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -114,6 +113,13 @@ public record Caller(
     static Caller assumed(Consumer consumer) {
         Caller own = of(consumer, Instant.EPOCH);
         return new Caller(Role.CONSUMER, consumer.name(), own.groups, own.plan, Map.of(), Set.of(), own.attributes);
+    }
+
+    /** The same caller with its tokens, and only these other credentials. */
+    Caller withOnly(Set<CredentialType> types) {
+        Map<CredentialType, Set<Set<String>>> kept = new HashMap<>(credentials);
+        kept.keySet().retainAll(types);
+        return new Caller(role, name, groups, plan, kept, issuers, attributes);
     }
 
     /** The same caller with a name that no rule has. */
@@ -238,8 +244,8 @@ public record Caller(
                 attributes,
                 Variables.EXTERNAL_ID,
                 attributes));
-        if (value.terms() instanceof AccessRule.Cel cel) {
-            inputs.keySet().retainAll(cel.variables());
+        if (value.terms() instanceof RuleGrants.Expression read) {
+            inputs.keySet().retainAll(read.rule().variables());
         }
         Condition own = Condition.of(Kind.EXPRESSION, value.text(), List.of(value.terms(), inputs));
         return expression.negated() ? own.not() : own;

@@ -6,6 +6,7 @@ import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
 import io.weir.protocol.http.value.Unicode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,15 @@ final class RuleGrants {
     /** Rules with more alternatives count as one expression. */
     static final int MAX = 256;
 
-    private RuleGrants() {}
+    private final Map<String, Object> context;
+
+    /** @param context by variable: what decides its value, apart from the request and the caller */
+    RuleGrants(Map<String, Object> context) {
+        this.context = context;
+    }
+
+    /** The terms of such a condition. */
+    record Expression(AccessRule.Cel rule, Map<String, Object> context) {}
 
     /**
      * @param names it can name a portal customer
@@ -34,7 +43,7 @@ final class RuleGrants {
     }
 
     /** @param known the alternatives of the route's other rules */
-    static List<Alternative> and(List<Alternative> known, AccessRule rule, String policy) {
+    List<Alternative> and(List<Alternative> known, AccessRule rule, String policy) {
         List<Alternative> own = of(rule, false, true);
         return product(
                 known,
@@ -55,7 +64,7 @@ final class RuleGrants {
     }
 
     /** @param names false below {@code not} */
-    private static List<Alternative> of(AccessRule rule, boolean negated, boolean names) {
+    private List<Alternative> of(AccessRule rule, boolean negated, boolean names) {
         if (rule instanceof AccessRule.Not not) {
             return of(not.item(), !negated, false);
         } else if (rule instanceof AccessRule.AllOf all) {
@@ -71,7 +80,12 @@ final class RuleGrants {
                     .anyMatch(variable -> Variables.isOfConsumer(variable)
                             && !variable.equals(Variables.CLAIMS)
                             && !variable.equals(Variables.CREDENTIAL));
-            return single(Condition.of(Kind.EXPRESSION, "an expression is true", cel), negated, names && ofCaller);
+            Map<String, Object> read = new HashMap<>(context);
+            read.keySet().retainAll(cel.variables());
+            return single(
+                    Condition.of(Kind.EXPRESSION, "an expression is true", new Expression(cel, read)),
+                    negated,
+                    names && ofCaller);
         }
         Condition condition = conditionOf(rule);
         return single(
@@ -125,7 +139,7 @@ final class RuleGrants {
                         : Stream.concat(names.stream(), Stream.of("HEAD")).toList());
     }
 
-    private static List<Alternative> all(AccessRule whole, List<AccessRule> items, boolean negated, boolean names) {
+    private List<Alternative> all(AccessRule whole, List<AccessRule> items, boolean negated, boolean names) {
         List<Alternative> all = List.of(Alternative.ALWAYS);
         for (AccessRule item : items) {
             List<Alternative> next = of(item, negated, names);
@@ -138,7 +152,7 @@ final class RuleGrants {
     }
 
     /** Alternatives that are one condition of the same kind become one, so that a list of 1,000 consumers stays small. */
-    private static List<Alternative> any(List<AccessRule> items, boolean negated, boolean names) {
+    private List<Alternative> any(List<AccessRule> items, boolean negated, boolean names) {
         Map<Map.Entry<Kind, Boolean>, List<Value>> merged = new LinkedHashMap<>();
         List<Alternative> others = new ArrayList<>();
         for (AccessRule item : items) {

@@ -137,7 +137,10 @@ public final class CountChanges {
     }
 
     private static String state(Counts counts) {
-        return (counts.period().isEmpty() ? "the balances of " : "the counts of ") + label(counts);
+        String stored = counts.period().isEmpty()
+                ? "balances"
+                : counts.period().equals(Counts.UNTIL_EXPIRY) ? "records" : "counts";
+        return "the " + stored + " of " + label(counts);
     }
 
     private static String label(Counts counts) {

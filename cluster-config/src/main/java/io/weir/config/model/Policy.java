@@ -62,9 +62,19 @@ public interface Policy {
      */
     record Admission(String text, Object terms) {}
 
-    /** Whether people can become consumers through it. */
-    default boolean signsUpConsumers() {
-        return false;
+    /** The plans that people can sign up for through it. */
+    default List<String> offeredPlans() {
+        return List.of();
+    }
+
+    /** What it lets the callers of its routes do that they could not do without it. A new element is reported as new access. */
+    default List<?> powers() {
+        return List.of();
+    }
+
+    /** How it changes the method or path that backends get. Another text may reach what other routes guard. */
+    default Optional<String> retargeting() {
+        return Optional.empty();
     }
 
     /** What it counts for longer than a moment. */
@@ -79,6 +89,9 @@ public interface Policy {
      * @param period empty if they never reset
      */
     record Counts(String kind, String name, List<RequestKey> keys, String period) {
+        /** The period of records that each end by themselves. */
+        public static final String UNTIL_EXPIRY = "until expiry";
+
         public Counts(String kind, String name, List<RequestKey> keys, Optional<Quota> period) {
             this(
                     kind,
@@ -312,7 +325,12 @@ public interface Policy {
     record Authorize(String name, AccessRule rule) implements Policy {}
 
     /** Edits request and response headers. */
-    record Headers(String name, FieldEdits request, FieldEdits response) implements Policy {}
+    record Headers(String name, FieldEdits request, FieldEdits response) implements Policy {
+        @Override
+        public List<?> powers() {
+            return List.copyOf(request.secrets().keySet());
+        }
+    }
 
     /**
      * The number of failed logins allowed before throttling.

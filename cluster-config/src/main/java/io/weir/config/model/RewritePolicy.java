@@ -84,6 +84,17 @@ public record RewritePolicy(
         }
     }
 
+    @Override
+    public List<?> powers() {
+        return List.copyOf(request.secrets.secrets().keySet());
+    }
+
+    @Override
+    public Optional<String> retargeting() {
+        return Optional.of(request.method + " " + request.path)
+                .filter(any -> request.method.isPresent() || request.path.isPresent());
+    }
+
     /** All request and response templates. */
     public Stream<Template> templates() {
         Stream<Template> requests = Stream.concat(

@@ -9,13 +9,15 @@ import java.util.Optional;
  *
  * @param hosts exact, or {@code *.example.com} for one or more labels
  * @param paths prefixes of whole segments, without a trailing slash
- * @param upstreams and {@code policies} are those of other parts. Only parts have them, and {@code plans} and {@code fields}
+ * @param consumers names, which may end in {@code *}
+ * @param upstreams and {@code policies} are those of other parts. Only parts have them, and {@code consumers}, {@code plans} and {@code fields}
  * @param fields such as {@code consumers.metadata}, besides those that every team may use
  */
 public record Scope(
         List<String> hosts,
         List<String> paths,
         List<String> consumerGroups,
+        List<String> consumers,
         List<String> plans,
         List<String> upstreams,
         List<String> policies,
@@ -24,7 +26,12 @@ public record Scope(
     public static final String ANY = "*";
 
     public Scope(List<String> hosts, List<String> paths, List<String> consumerGroups) {
-        this(hosts, paths, consumerGroups, List.of(), List.of(), List.of(), List.of());
+        this(hosts, paths, consumerGroups, List.of(), List.of(), List.of(), List.of(), List.of());
+    }
+
+    /** Without {@link #consumers}, the names begin with that of the part. */
+    public List<String> consumersOf(String part) {
+        return consumers.isEmpty() ? List.of(part + "-" + ANY) : consumers;
     }
 
     public static boolean lists(List<String> names, String name) {

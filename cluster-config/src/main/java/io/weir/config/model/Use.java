@@ -17,6 +17,8 @@ public record Use(String owner, Step step, Role role, Part part, String name) {
 
     public enum Part {
         HEADER,
+        /** That a header does not come from the client. Whatever fills it from other parts of the request writes this. */
+        HEADER_ORIGIN,
         QUERY,
         BODY,
         /** The form in which the client writes the body, if it can choose one: a decoder writes this part. */
@@ -30,7 +32,7 @@ public record Use(String owner, Step step, Role role, Part part, String name) {
     /** Header names are compared as many backends do: without regard to case, and with {@code _} for {@code -}. */
     public boolean hasSamePart(Use other) {
         return part == other.part
-                && (part == Part.HEADER
+                && (part == Part.HEADER || part == Part.HEADER_ORIGIN
                         ? name.replace('_', '-').equalsIgnoreCase(other.name.replace('_', '-'))
                         : name.equals(other.name));
     }

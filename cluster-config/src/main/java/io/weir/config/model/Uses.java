@@ -48,6 +48,12 @@ public final class Uses {
         return add(Role.JUDGES, Part.HEADER, name);
     }
 
+    /** Sets these headers to values that a backend may trust. */
+    public Uses vouchesFor(Collection<String> headers) {
+        headers.forEach(name -> add(Role.JUDGES, Part.HEADER_ORIGIN, name));
+        return writes(Part.HEADER, headers);
+    }
+
     /** Counts by these keys. */
     public Uses judges(List<RequestKey> keys) {
         keys.forEach(key -> key(Role.JUDGES, key));

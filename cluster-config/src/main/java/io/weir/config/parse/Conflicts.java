@@ -135,6 +135,10 @@ public final class Conflicts {
                 uses.writes(Part.BODY);
             }
             RulePlaces.filled(rule)
+                    .filter(place -> place.kind() == ValuePlace.Kind.HEADER
+                            && RulePlaces.of(rule).size() > 1)
+                    .ifPresent(place -> uses.writes(Part.HEADER_ORIGIN, List.of(place.name())));
+            RulePlaces.filled(rule)
                     .filter(place -> place.kind() == ValuePlace.Kind.HEADER || place.kind() == ValuePlace.Kind.QUERY)
                     .ifPresent(place -> uses.writes(
                             place.kind() == ValuePlace.Kind.HEADER ? Part.HEADER : Part.QUERY, List.of(place.name())));
@@ -155,6 +159,9 @@ public final class Conflicts {
                     case HEADER, QUERY ->
                         " sets the " + (read.part() == Part.HEADER ? "header " : "parameter ") + write.name()
                                 + " after " + read.owner() + " has read it, so the client's value counts there";
+                    case HEADER_ORIGIN ->
+                        " fills the header " + write.name() + " from the request after " + read.owner()
+                                + " has set it, so a client can choose it";
                     case BODY -> " changes the body after " + read.owner() + " has judged it";
                     case BODY_FORMAT ->
                         " decodes the body after " + read.owner() + " has judged it, so a client can hide its content";
@@ -167,6 +174,7 @@ public final class Conflicts {
                         read.step() == Step.Fixed.MATCH
                                 ? "an authorize policy that tests the caller"
                                 : "another name for one of the two; or a value that is set earlier, as by authenticate or ext-authz";
+                    case HEADER_ORIGIN -> "another name for one of the two";
                     case BODY, BODY_FORMAT, RECIPIENT -> "a route with only one of the two";
                     case UPSTREAM -> "credentials on each upstream";
                 };

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.RouteDescription;
@@ -80,7 +81,7 @@ public record PolicyKind<P extends Policy>(
         List<PolicyKind<?>> kinds();
 
         /** Valid uses of its kinds that are probably unintended, one line each. */
-        default List<String> warnings(List<RouteDescription> routes) {
+        default List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
             return List.of();
         }
     }

@@ -35,7 +35,7 @@ final class RouteWarnings {
         all.add(ofDetours(routes));
         all.add(ofForwardingKeys(config.policies()));
         all.add(ofSharedNames(routes, config.policies()));
-        PolicyKind.providers().forEach(provider -> all.add(provider.warnings(routes)));
+        PolicyKind.providers().forEach(provider -> all.add(provider.warnings(config, routes)));
         return all;
     }
 

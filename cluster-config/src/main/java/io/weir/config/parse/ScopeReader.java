@@ -15,6 +15,8 @@ final class ScopeReader {
 
     private static final Pattern FIELD = Pattern.compile("\\*|[a-z]+(\\.[a-z0-9-]+){1,2}");
 
+    private static final Pattern CONSUMERS = Pattern.compile("[^*]+\\*?|\\*");
+
     private ScopeReader() {}
 
     static Map<String, Scope> ofParts(MappingReader defaults) {
@@ -30,6 +32,8 @@ final class ScopeReader {
                             "a prefix such as /shop, or / for all",
                             text -> text.equals("/") ? Optional.of("") : Scope.prefix(text)),
                     names(part, "consumer-groups", "a group"),
+                    list(part, "consumers", "a name, which may end in *", text -> Optional.of(text)
+                            .filter(CONSUMERS.asMatchPredicate())),
                     names(part, "plans", "a plan"),
                     names(part, "upstreams", "an upstream"),
                     names(part, "policies", "a policy"),

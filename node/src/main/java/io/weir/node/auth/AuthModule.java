@@ -1,9 +1,11 @@
 package io.weir.node.auth;
 
+import io.weir.config.access.Bypasses;
 import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Use;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.AuthenticateReader;
 import io.weir.config.parse.AuthorizeReader;
 import io.weir.config.parse.PolicyKind;
@@ -29,10 +31,15 @@ public final class AuthModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(
-                AuthenticateReader.KIND.uses((policy, uses) ->
-                        uses.at(Stage.AUTHENTICATE).writes(Use.Part.HEADER, IdentityHeaders.writtenBy(policy))),
+                AuthenticateReader.KIND.uses(
+                        (policy, uses) -> uses.at(Stage.AUTHENTICATE).vouchesFor(IdentityHeaders.writtenBy(policy))),
                 AuthorizeReader.KIND.uses((policy, uses) ->
                         policy.rule().headers().forEach(uses.at(Stage.AUTHORIZE_HEADERS)::judgesHeader)));
+    }
+
+    @Override
+    public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
+        return Bypasses.warnings(config, routes);
     }
 
     private static Stage stageOf(Policy.Authorize policy) {

@@ -261,7 +261,18 @@ public final class AuthenticateFilter implements Filter {
                 found.add(known.identity());
             }
         });
+        if (found.size() > 1 && hasHiddenCustomer(found)) {
+            return exchange.deny(GrantFilter.FORBIDDEN);
+        }
         return found.isEmpty() ? Outcome.CONTINUE : admit(exchange, found.size() == 1 ? found.get(0) : merged(found));
+    }
+
+    /** Plans and rules see only the first identity, so none of them has named a customer whose credential follows. */
+    private static boolean hasHiddenCustomer(List<Identity> found) {
+        String first = found.get(0).consumer().name();
+        return found.stream()
+                .map(one -> one.consumer().name())
+                .anyMatch(name -> !name.equals(first) && io.weir.config.model.Consumer.hasSignedUp(name));
     }
 
     private Outcome admit(FilterContext exchange, Identity claimed) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuthorizeFilter implements Filter {
     private static final Problem FORBIDDEN = Problem.of(403, "forbidden", "Access denied");
 
-    private static final ConsumerPlan STRANGER = ConsumerPlan.declared("(stranger)", Set.of(), "");
+    private static final ConsumerPlan STRANGER = ConsumerPlan.declared("stranger0", Set.of("stranger0"), "");
 
     private final AccessCondition decision;
     private final @Nullable AuthenticateFilter authenticate;
@@ -295,6 +295,10 @@ public final class AuthorizeFilter implements Filter {
                 }
                 HeaderName field = HeaderName.of(name);
                 int first = head.indexOf(field, 0);
+                if (hasOtherSpelling(field, HeaderName.loose(name))) {
+                    throw new IllegalStateException(
+                            "a backend may read another value"); // which makes the expression unknown
+                }
                 String found = first < 0 || isHidden(first) ? null : head.joined(field, ", ");
                 if (found != null && found.length() > Expression.MAX_VALUE_LENGTH) {
                     throw new IllegalStateException("too long to evaluate"); // which makes the expression unknown
@@ -316,6 +320,18 @@ public final class AuthorizeFilter implements Filter {
                     }
                 }
                 return all.entrySet();
+            }
+
+            /** Many backends take {@code X_Tenant} for {@code X-Tenant}. */
+            private boolean hasOtherSpelling(HeaderName exact, HeaderName loose) {
+                for (int i = head.indexOf(loose, 0); i >= 0; i = head.indexOf(loose, i + 1)) {
+                    if (!exact.matches(head.buffer(), head.nameStart(i), head.nameEnd(i))
+                            && !head.isSetByPolicy(i)
+                            && !isHidden(i)) {
+                        return true;
+                    }
+                }
+                return false;
             }
 
             private boolean isHidden(int field) {

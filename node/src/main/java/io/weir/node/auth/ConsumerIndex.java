@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The consumers of a revision and the stored ones, found by their names and API keys. A stored one replaces a configured one of its name. Thread-safe. */
@@ -191,7 +191,30 @@ public final class ConsumerIndex {
     CredentialLifetime lifetime(ConsumerPlan caller, Predicate<Consumer> hasCredential) {
         return caller.declared()
                 ? new WhileHeld(stored, revocations, caller.name(), caller.key(), hasCredential)
-                : revocations.lifetime(Revocations.Kind.CONSUMER, caller.name());
+                : new UntilDisabled(stored, revocations, caller.name());
+    }
+
+    /** Of a caller that is no consumer. A disabled consumer of its name shuts it out. */
+    private record UntilDisabled(StoredConsumers stored, Revocations revocations, String name)
+            implements CredentialLifetime {
+        @Override
+        public boolean isRevoked() {
+            return isRevoked(any -> Optional.empty());
+        }
+
+        @Override
+        public boolean isRevoked(Function<String, Optional<Consumer>> configured) {
+            return revocations.isRevoked(Revocations.Kind.CONSUMER, name)
+                    || stored.find(name)
+                            .or(() -> configured.apply(name))
+                            .filter(Consumer::disabled)
+                            .isPresent();
+        }
+
+        @Override
+        public long version() {
+            return revocations.version();
+        }
     }
 
     /**
@@ -328,9 +351,7 @@ public final class ConsumerIndex {
     /** The key of this consumer whose SHA-256, in hex, passes the test together with the consumer's id; valid or not. */
     @Nullable
     Key keyOf(String name, BiPredicate<String, String> test) {
-        Consumer owner = stored.find(name)
-                .or(() -> findConfigured(name))
-                .orElse(null);
+        Consumer owner = stored.find(name).or(() -> findConfigured(name)).orElse(null);
         if (owner == null) {
             return null;
         }

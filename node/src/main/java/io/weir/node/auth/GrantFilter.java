@@ -12,7 +12,7 @@ import java.util.List;
  * for them a valid key is not enough. Runs after the access rules.
  */
 record GrantFilter(List<AuthorizeFilter> rules) implements Filter {
-    private static final Problem FORBIDDEN =
+    static final Problem FORBIDDEN =
             Problem.of(403, "forbidden", "Access denied").withDetail("No plan opens this route.");
 
     @Override

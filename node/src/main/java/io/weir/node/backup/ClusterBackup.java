@@ -25,6 +25,7 @@ import io.weir.node.log.Rows;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.support.ReplicationResult;
+import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.RestoreReport;
 import io.weir.protocol.hash.Sha256;
 import java.io.UncheckedIOException;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -278,7 +280,11 @@ public final class ClusterBackup implements BackupService {
                     digest,
                     plan.warnings,
                     List.copyOf(all),
-                    effects.newAccess(),
+                    Stream.concat(
+                                    effects.newAccess().stream(),
+                                    plan.unrevoked.stream()
+                                            .map(what -> AccessReport.Gain.ofAllRoutes(what, "its revocation ends")))
+                            .toList(),
                     effects.lostCounts());
         }
     }

@@ -47,6 +47,9 @@ final class RestorePlan {
     /** What is undone of revocations and admin tokens. */
     final List<String> undoneAccess = new ArrayList<>();
 
+    /** The credentials that a revocation no longer ends. */
+    final List<String> unrevoked = new ArrayList<>();
+
     final List<String> undoneOther = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
 
@@ -116,6 +119,7 @@ final class RestorePlan {
             undoneAccess.add("revoke " + ClusterRevocations.describe(change.id(), change.text()));
         } else {
             afterRevision.add(change);
+            unrevoked.add(ClusterRevocations.describe(change.id(), before));
             undoneAccess.add((change.text().isEmpty() ? "delete" : "return to an earlier version of")
                     + " the revocation of " + ClusterRevocations.describe(change.id(), before));
         }

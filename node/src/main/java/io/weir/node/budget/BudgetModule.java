@@ -1,5 +1,6 @@
 package io.weir.node.budget;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
@@ -72,7 +73,7 @@ public final class BudgetModule implements NodeModule {
 
     /** A budget with the key {@code key: route} alone is usually meant as one ceiling. */
     @Override
-    public List<String> warnings(List<RouteDescription> routes) {
+    public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
         Map<String, List<String>> users = new TreeMap<>();
         for (RouteDescription route : routes) {
             for (Policy policy : route.allPolicies()) {

@@ -36,6 +36,11 @@ public record BudgetPolicy(
     }
 
     @Override
+    public List<?> powers() {
+        return otherOperations.patterns();
+    }
+
+    @Override
     public List<Counts> counts() {
         return List.of(new Counts("budget", name, keys, period));
     }

@@ -3,7 +3,9 @@ package io.weir.node.configuration;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Endpoint;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
@@ -22,12 +24,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Checks what a token of a part has added or changed against the part's entry in {@code defaults.parts}. The entry lists what is allowed,
- * and all else is denied. What the part had before stays.
+ * and all else is denied. What the change does not touch stays.
  */
 final class PartScope {
     /**
@@ -51,7 +54,7 @@ final class PartScope {
                             + " ext-authz fault graphql grpc-web headers hsts https-redirect idempotency maintenance mcp models nginx-headers"
                             + " rate-limit request-id request-limits rewrite security-headers transcode transform validate websocket"),
             "consumers",
-            words("name groups plan api-keys basic jwt certificates signature-keys disabled"),
+            words("name groups plan api-keys basic signature-keys disabled"),
             "alerts",
             words("name when description min-requests to"));
 
@@ -79,8 +82,9 @@ final class PartScope {
         PartText after = index.of(next.parts(), caller.part());
         GatewayConfig document = next.document();
         Scope scope = document.defaults().parts().get(caller.part());
-        References added = References.of(after, document).without(References.of(before, live.document()));
         if (scope == null) {
+            References added = References.of(after, document, any -> true)
+                    .without(References.of(before, live.document(), any -> true));
             // Even without a scope, the credentials of another team's upstream are not this one's to use.
             for (Upstream upstream : document.upstreams()) {
                 if (upstream.credentials().isPresent() && added.upstreams.contains(upstream.name())) {
@@ -95,26 +99,36 @@ final class PartScope {
         PartScope check = new PartScope(caller, scope, before, after);
         check.checkFields();
         check.checkObjects(document);
-        check.checkReferences(added, names(index.of(next.parts(), Parts.MAIN), "policies"));
+        check.checkEndpoints(live.document(), document);
+        Set<String> touched = Stream.of("routes", "apis", "policies")
+                .flatMap(section -> check.changed(section).stream().map(item -> section + "/" + item.name()))
+                .collect(Collectors.toSet());
+        check.checkReferences(
+                References.of(after, document, touched::contains),
+                names(index.of(next.parts(), Parts.MAIN), "policies"));
     }
 
     /** The objects of other parts that a part uses. */
     private record References(Set<String> upstreams, Set<String> policies) {
-        static References of(PartText part, GatewayConfig document) {
+        /** @param wanted selects among its objects, as {@code routes/NAME}. A route counts also if one of its policies does */
+        static References of(PartText part, GatewayConfig document, Predicate<String> wanted) {
             Set<String> routes = names(part, "routes");
             Set<String> apis = names(part, "apis");
             Set<String> own = names(part, "policies");
             References found = new References(new TreeSet<>(), new TreeSet<>());
             for (RouteDescription route : RouteDescription.of(document)) {
-                if (route.version()
-                        .map(version -> apis.contains(version.api().name()))
-                        .orElseGet(() -> routes.contains(route.name()))) {
+                String name =
+                        route.version().map(version -> version.api().name()).orElse(route.name());
+                if ((route.version().isPresent() ? apis : routes).contains(name)
+                        && (wanted.test((route.version().isPresent() ? "apis/" : "routes/") + name)
+                                || route.allPolicies().stream()
+                                        .anyMatch(policy -> wanted.test("policies/" + policy.name())))) {
                     found.upstreams.addAll(route.upstreams());
                     route.allPolicies().forEach(policy -> found.policies.add(policy.name()));
                 }
             }
             for (Policy policy : document.policies()) {
-                if (own.contains(policy.name())) {
+                if (own.contains(policy.name()) && wanted.test("policies/" + policy.name())) {
                     found.upstreams.addAll(policy.upstreams());
                     found.upstreams.addAll(policy.calledUpstreams());
                 }
@@ -141,6 +155,29 @@ final class PartScope {
         added.policies.stream()
                 .filter(name -> !scope.policies().isEmpty() || !shared.contains(name))
                 .forEach(name -> require(scope.policies(), name, "use the policy " + name, "policies"));
+    }
+
+    /** Another name for a server gets through, so this is no substitute for a firewall. */
+    private void checkEndpoints(GatewayConfig live, GatewayConfig document) {
+        Set<String> own = names(after, "upstreams");
+        Set<HostPort> added = changed("upstreams", document.upstreams(), Upstream::name)
+                .flatMap(PartScope::addresses)
+                .collect(Collectors.toCollection(HashSet::new));
+        live.upstreams().stream()
+                .filter(upstream -> own.contains(upstream.name()))
+                .flatMap(PartScope::addresses)
+                .forEach(added::remove);
+        document.upstreams().stream()
+                .filter(other -> !own.contains(other.name()) && addresses(other).anyMatch(added::contains))
+                .forEach(other -> require(
+                        scope.upstreams(),
+                        other.name(),
+                        "use an endpoint of the upstream " + other.name(),
+                        "upstreams"));
+    }
+
+    private static Stream<HostPort> addresses(Upstream upstream) {
+        return upstream.endpoints().stream().map(Endpoint::address);
     }
 
     private void require(List<String> allowed, String name, String action, String field) {
@@ -208,17 +245,36 @@ final class PartScope {
         changed("policies", document.policies(), Policy::name).forEach(policy -> {
             if (policy instanceof Policy.Authenticate authenticate) {
                 checkGroups("policy " + policy.name(), "consumer-groups", authenticate.consumerGroups());
+                if (authenticate.stripsElsewhere()) {
+                    throw PartAccess.denied(
+                            caller,
+                            "let the policy " + policy.name()
+                                    + " remove headers on the routes of others (expected other-routes: keep)");
+                }
             }
         });
     }
 
-    /** A rule may name a caller that is no consumer, such as the subject of a token. */
+    /** Names are shared with the subjects of tokens, with former consumers, and with the rules of other teams. */
     private void checkName(String name, GatewayConfig document) {
+        List<String> allowed = scope.consumersOf(caller.part());
+        if (allowed.stream()
+                .noneMatch(one -> one.endsWith(Scope.ANY)
+                        ? name.startsWith(one.substring(0, one.length() - 1))
+                        : name.equals(one))) {
+            throw PartAccess.denied(
+                    caller, "add the consumer " + name + " (expected a name among " + String.join(", ", allowed) + ")");
+        }
         Set<String> own = names(after, "policies");
         for (Policy policy : document.policies()) {
             if (policy instanceof Policy.Authorize authorize
                     && !own.contains(policy.name())
-                    && authorize.rule().has(new AccessRule.ConsumerNamed(name)::equals)) {
+                    && authorize
+                            .rule()
+                            .has(rule -> rule.equals(new AccessRule.ConsumerNamed(name))
+                                    || rule instanceof AccessRule.Cel cel
+                                            && (cel.text().contains('"' + name + '"')
+                                                    || cel.text().contains("'" + name + "'")))) {
                 throw PartAccess.denied(
                         caller,
                         "add the consumer " + name + ", which the policy " + policy.name() + " of another part names");

@@ -95,11 +95,15 @@ public final class StoredConsumers {
         return json.length == 0 ? Optional.empty() : Optional.of(ConsumerJson.read(json));
     }
 
-    /** The name, if a change of a consumer's row enables it, or gives it a credential, a group or a plan. */
+    /** The name, if a change of a consumer's row enables it, gives it a credential, or changes what access rules read. */
     public static Optional<String> gainingAccess(byte[] before, byte[] after) {
-        return read(after)
-                .filter(next -> !credentials(read(before)).containsAll(credentials(Optional.of(next))))
-                .map(Consumer::name);
+        Optional<Consumer> former = read(before);
+        Optional<Consumer> next = read(after);
+        // Without a disabled consumer, its name is free for the subject of a token.
+        return next.isEmpty()
+                ? former.filter(Consumer::disabled).map(Consumer::name)
+                : next.filter(one -> !credentials(former).containsAll(credentials(next)))
+                        .map(Consumer::name);
     }
 
     private static Set<Object> credentials(Optional<Consumer> consumer) {
@@ -110,12 +114,7 @@ public final class StoredConsumers {
                                 one.tokens(),
                                 one.certificates(),
                                 one.signatureKeys(),
-                                one.groups().stream()
-                                        .map(group -> List.of("group", group))
-                                        .toList(),
-                                one.plan().stream()
-                                        .map(plan -> List.of("plan", plan))
-                                        .toList())
+                                List.of(List.of(one.groups(), one.plan(), one.metadata(), one.externalId())))
                         .flatMap(List::stream))
                 .collect(Collectors.toSet());
     }

@@ -34,6 +34,11 @@ public record IdempotencyPolicy(
         return methods.contains(head.methodText()) && head.indexOf(HeaderName.of(header), 0) >= 0;
     }
 
+    @Override
+    public List<Counts> counts() {
+        return List.of(new Counts("idempotency policy", name, List.of(scope), Counts.UNTIL_EXPIRY));
+    }
+
     ClusterRecords.Terms terms() {
         return new ClusterRecords.Terms(
                 lifetime, maxResponseBytes + KeyState.FIXED_BYTES, maxStoreBytes, (long) (maxStoreBytes * clientShare));

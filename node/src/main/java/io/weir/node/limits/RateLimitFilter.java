@@ -237,7 +237,9 @@ public final class RateLimitFilter implements Filter {
         void watchCost() {
             HeaderName header = terms.costHeader;
             if (header != null) {
-                CoreContext.of(exchange).onUpstreamHead(head -> onCost(cost(head, header)));
+                Consumer<ParsedResponse> listener = head -> onCost(cost(head, header));
+                CoreContext.of(exchange).onUpstreamHead(listener);
+                CoreContext.of(exchange).onUntranslatedHead(listener);
             } else if (!terms.cost.isFixed()) {
                 CoreContext.of(exchange).meterResponse(() -> new BodyCost(terms.cost, this::onCost));
             }

@@ -21,6 +21,8 @@ public enum ModelApi {
     /** Without escapes and parameters, which a backend may read in another way. */
     private static final Pattern PLAIN_PATH = Pattern.compile("[\\w./:@-]*");
 
+    private static final Pattern OF_THREAD = Pattern.compile("/threads/[\\w-]+/messages$");
+
     private static final ModelApi[] ALL = values();
 
     public final String suffix;
@@ -37,7 +39,7 @@ public enum ModelApi {
     public static @Nullable ModelApi of(UpstreamRequest request) {
         String path = withoutTrailingSlash(request.path());
         for (ModelApi api : ALL) {
-            if (path.endsWith(api.suffix)) {
+            if (api.endsIn(path)) {
                 return request.method().equals("POST") && isPlain(path) ? api : null;
             }
         }
@@ -54,7 +56,13 @@ public enum ModelApi {
                 .replaceAll("/+", "/")
                 .replaceFirst("(\\.\\w*)?[/.\\s]*$", "");
         return (method.equals("POST") || method.equals("PUT") || method.equals("PATCH"))
-                && Stream.of(ALL).anyMatch(api -> path.endsWith(api.suffix));
+                && Stream.of(ALL).anyMatch(api -> api.endsIn(path));
+    }
+
+    /** OpenAI's assistants have messages too, below a thread. */
+    private boolean endsIn(String path) {
+        return path.endsWith(suffix)
+                && !(this == MESSAGES && OF_THREAD.matcher(path).find());
     }
 
     static boolean isPlain(String path) {

@@ -1,5 +1,6 @@
 package io.weir.node.models;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Use;
@@ -35,7 +36,7 @@ public final class ModelsModule implements NodeModule {
     }
 
     @Override
-    public List<String> warnings(List<RouteDescription> routes) {
+    public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
         return routes.stream()
                 .filter(route -> !route.chosenUpstreams().isEmpty()
                         && route.action() instanceof Route.Action.Forward forward

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The policy {@code models}: the providers of each model, in the order in which they are tried. */
 public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBody, Operations otherOperations)
@@ -20,6 +21,12 @@ public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBo
      * @param basePath replaces the path before the operation; empty to keep it
      */
     public record Provider(String upstream, Optional<String> model, Optional<String> basePath) {}
+
+    @Override
+    public List<?> powers() {
+        return Stream.concat(otherOperations.patterns().stream(), routes.values().keySet().stream())
+                .toList();
+    }
 
     @Override
     public List<String> upstreams() {

@@ -48,7 +48,9 @@ public record Operations(List<String> patterns) {
             return false;
         }
         String method = head.method() == Method.HEAD ? "GET" : head.methodText();
-        return isHarmless(exchange) || patterns.stream().anyMatch(pattern -> matches(pattern, method, path));
+        return isHarmless(exchange)
+                || !ModelApi.resembles(exchange.request())
+                        && patterns.stream().anyMatch(pattern -> matches(pattern, method, path));
     }
 
     private static boolean isHarmless(FilterContext exchange) {

@@ -34,8 +34,8 @@ public record PortalPolicy(
             Map.of("svg", "image/svg+xml", "png", "image/png", "jpg", "image/jpeg", "webp", "image/webp");
 
     @Override
-    public boolean signsUpConsumers() {
-        return true;
+    public List<String> offeredPlans() {
+        return plans;
     }
 
     static PortalPolicy read(String name, MappingReader fields) {

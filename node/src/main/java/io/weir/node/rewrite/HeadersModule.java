@@ -16,10 +16,18 @@ import io.weir.node.state.CoreModule;
 import io.weir.policy.api.Stage;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The policies that edit headers, paths and statuses. */
 public final class HeadersModule implements CoreModule {
+    private static final Set<Variable.Kind> OF_CLIENT = Set.of(
+            Variable.Kind.REQUEST_HEADER,
+            Variable.Kind.QUERY,
+            Variable.Kind.PATH,
+            Variable.Kind.PATH_REST,
+            Variable.Kind.MATCH);
+
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(
@@ -34,7 +42,14 @@ public final class HeadersModule implements CoreModule {
         uses.at(Step.Fixed.FORWARD).writes(request.secrets());
         Uses own = uses.at(Stage.REWRITE);
         own.writes(Use.Part.QUERY, written(request.query(), Variable.Kind.QUERY));
+        own.writes(Use.Part.HEADER_ORIGIN, request.headers().rename().values());
         for (String name : written(request.headers(), Variable.Kind.REQUEST_HEADER)) {
+            if (Stream.of(request.headers().set(), request.headers().add())
+                    .flatMap(edits -> Stream.ofNullable(edits.get(name)))
+                    .flatMap(Template::variables)
+                    .anyMatch(variable -> OF_CLIENT.contains(variable.kind()))) {
+                own.writes(Use.Part.HEADER_ORIGIN, List.of(name));
+            }
             Template value = request.headers().set().get(name);
             if (value != null && value.variables().findAny().isEmpty()) {
                 own.writes(new FieldEdits(Map.of(name, ""), Map.of(), List.of()));

@@ -84,6 +84,9 @@ public interface CoreContext extends FilterContext {
     /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
     void onUpstreamHead(Consumer<ParsedResponse> listener);
 
+    /** As {@link #onUpstreamHead}, before a policy changes the head. It is only called if one does, and then for each attempt. */
+    default void onUntranslatedHead(Consumer<ParsedResponse> listener) {}
+
     /** Adds header lines when the response begins. {@code lines} gets the outcome of the cache, which is empty without one. */
     void addLinesByCacheOutcome(UnaryOperator<String> lines);
 

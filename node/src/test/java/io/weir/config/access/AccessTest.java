@@ -6,6 +6,7 @@ import io.weir.config.change.ChangeEffects;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.Warnings;
 import io.weir.protocol.admin.AccessReport.Gain;
 import java.time.Instant;
 import java.util.List;
@@ -247,6 +248,129 @@ class AccessTest {
         assertThat(effects(edited("name: ann,", "name: ann, disabled: true,"), BASE)
                         .newAccess())
                 .anyMatch(gain -> gain.routes().contains("admin"));
+    }
+
+    /** @param edits as in {@link #edited}, of a configuration with these further routes */
+    private static List<String> gainsWith(String routes, String... edits) {
+        String before = edited("  - {name: site", routes.indent(2) + "  - {name: site");
+        String after = before;
+        for (int i = 0; i < edits.length; i += 2) {
+            assertThat(after).contains(edits[i]);
+            after = after.replace(edits[i], edits[i + 1]);
+        }
+        return effects(before, after).newAccess().stream().map(Gain::text).toList();
+    }
+
+    @Test
+    void requestsThatAnotherRouteTakesOverAreAGain() {
+        String export = "- {name: export, match: {path: /users/export}, policies: [key], to: app}";
+        assertThat(gainsWith(export + "\n- {name: user, match: {path: '/users/{id}'}, to: app}", export, ""))
+                .containsExactly("route user: anyone (it gets requests of the route export)");
+        String host = "- {name: host, match: {hosts: [a.test]}, policies: [key], to: app}";
+        assertThat(gainsWith(host + "\n- {name: files, match: {path: /files/**}, to: app}", host, ""))
+                .contains("route files: anyone (it gets requests of the route host)");
+        String away = "- {name: away, match: {path: /old/**}, redirect: {location: /}}";
+        assertThat(gainsWith(away, away, ""))
+                .containsExactly("route site: anyone (it gets requests of the route away)");
+        String guarded = "- {name: first, match: {path: {regex: '^/x/a.*'}}, policies: [key], to: app}";
+        String open = "- {name: second, match: {path: {regex: '^/x/.*b'}}, to: app}";
+        assertThat(gainsWith(guarded + "\n" + open, guarded, "@", open, guarded, "@", open))
+                .containsExactly("route second: anyone (it gets requests of the route first)");
+        assertThat(gainsWith(open + "\n" + guarded, guarded, "@", open, guarded, "@", open))
+                .isEmpty();
+
+        String inner = "- {name: inner, match: {path: /a/b/**}, policies: [key], to: web}";
+        assertThat(gainsWith(
+                        inner
+                                + "\n- {name: outer, match: {path: /a/**}, policies: [key], to: web}\n- {name: ping, match: {path: /a/b/ping}, to: web}",
+                        inner,
+                        ""))
+                .as("an equal route gets them, and a narrower one had its own before")
+                .isEmpty();
+    }
+
+    @Test
+    void whatARouteLeadsToCanBeAGain() {
+        String pub = "- {name: pub, match: {path: /pub/**}, to: app}";
+        assertThat(gainsWith(pub, "/pub/**},", "/pub/**}, path-rewrite: {strip-prefix: /pub},"))
+                .contains("route pub: anyone (its requests may now reach what other routes to its upstream guard)");
+        assertThat(gainsWith(pub, "consumers:", "defaults: {paths: {case: sensitive}}\nconsumers:"))
+                .anyMatch(line -> line.matches("routes? .*pub.*: anyone .*"));
+        assertThat(gainsWith(
+                        "- {name: split, match: {path: /s}, to: [{upstream: web, weight: 1}, {upstream: app, weight: 0}]}",
+                        "weight: 0",
+                        "weight: 1"))
+                .containsExactly("route split: anyone (the route now leads to the upstream app)");
+        assertThat(gains(":9002", ":9001")).contains("route site: anyone (the route now leads to the upstream web)");
+        assertThat(gains(":9002", ":9009")).isEmpty();
+        assertThat(gains(":9002\"]", ":9002\"], credentials: {bearer: 'env:KEY'}"))
+                .anyMatch(line -> line.endsWith("(the route gives other files, credentials or operations)"));
+        assertThat(gains("balance: 5", "balance: 5, other-operations: ['* /**']"))
+                .singleElement()
+                .asString()
+                .startsWith("route chat: ");
+
+        String api = BASE + "apis: [{name: o, path: /o, versions: [{name: v1, to: app%s}]}]\n";
+        assertThat(effects(api.formatted(""), api.formatted(", default: true")).newAccess())
+                .extracting(Gain::text)
+                .containsExactly("route o/v1: anyone (the route matches other requests)");
+    }
+
+    @Test
+    void whatARuleReadsCanBeAGain() {
+        assertThat(gains(":8080\"", ":8080\", trusted: [0.0.0.0/0]"))
+                .singleElement()
+                .asString()
+                .contains("metrics", "believes other senders");
+        String ofRoute = edited("consumer.metadata.tier", "route.name");
+        assertThat(effects(ofRoute, ofRoute.replace("name: lounge", "name: gold"))
+                        .newAccess())
+                .hasSize(1);
+        String ofHeader = edited("consumer.metadata.tier", "request.headers[\"x-tier\"]");
+        assertThat(effects(ofHeader.replace("X-Key}}]}", "X-Key}}], forward: {X-Tier: '{consumer.plan}'}}"), ofHeader)
+                        .newAccess())
+                .extracting(Gain::routes)
+                .containsExactly(List.of("lounge"));
+    }
+
+    @Test
+    void whoCountsAsAConsumerCanBeAGain() {
+        assertThat(gains("name: ann,", "name: ann, jwt: [{issuer: 'https://id.test', subject: eve}],"))
+                .singleElement()
+                .asString()
+                .startsWith("route reports: the consumer ann ");
+        assertThat(gains("aa".repeat(32), "@", "bb".repeat(32), "aa".repeat(32), "@", "bb".repeat(32)))
+                .anyMatch(line -> line.contains("admin"));
+        assertThat(effects(edited("name: ann,", "name: ann, disabled: true,"), edited("  - {name: ann", "#"))
+                        .newAccess())
+                .extracting(Gain::routes)
+                .containsExactly(List.of("reports"));
+        assertThat(gains("  - {name: ann", "#")).isEmpty();
+    }
+
+    @Test
+    void aRewrittenPathThatReachesAGuardedOneGetsAWarning() {
+        String adapted = BASE.replace(
+                        "  - {name: site",
+                        "  - {name: secret, match: {path: /o/v2/admin/**}, policies: [key, staff], to: app}\n  - {name: site")
+                + "apis: [{name: o, path: /o, policies: [key], versions: [{name: v1, adapt: {from: v2}}, {name: v2, to: app}]}]\n";
+        assertThat(Warnings.of(read(adapted)))
+                .anyMatch(line -> line.contains("API \"o/v1\"")
+                        && line.endsWith("add a route with those rules for /o/v1/admin/**"));
+        assertThat(Warnings.of(read(adapted.replace(
+                        "  - {name: site",
+                        "  - {name: old, match: {path: /o/v1/admin/**}, respond: {status: 404}}\n  - {name: site"))))
+                .noneMatch(line -> line.contains("avoid the access rules"));
+        assertThat(Warnings.of(read(adapted.replace("policies: [key], versions", "policies: [key, gold], versions")
+                        .replace("consumer.metadata.tier == \"gold\"", "!request.path.startsWith(\"/o/v2/admin\")"))))
+                .anyMatch(line -> line.contains("\"gold\" tests paths below /o/v2/"));
+        assertThat(
+                        Warnings.of(
+                                read(
+                                        edited(
+                                                "  - {name: site",
+                                                "  - {name: pub, match: {path: /pub/**}, path-rewrite: {strip-prefix: /pub}, to: app}\n  - {name: site"))))
+                .anyMatch(line -> line.startsWith("route \"pub\": its backend gets /pub/ as /"));
     }
 
     @Test

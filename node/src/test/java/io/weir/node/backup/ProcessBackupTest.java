@@ -97,7 +97,10 @@ class ProcessBackupTest {
                         "set back 1 quota count, by 1 request",
                         "add --yes");
         assertThat(weir(cluster, 2, "restore saved --yes --no-new-access"))
-                .contains("the consumer acme with an API key", "nothing was changed");
+                .contains(
+                        "the consumer acme with an API key",
+                        "consumer acme (its revocation ends)",
+                        "nothing was changed");
         assertThat(status("/private", acme)).isEqualTo(401);
         String state =
                 cluster.post(0, "/v1/backup", "", cluster.token()).body().replaceAll("\\{\"(usage|rows).*\n", "");

@@ -118,7 +118,7 @@ final class Backends implements AutoCloseable {
                 ? ""
                 : request.field(LOGIN).orElse("");
         return "HTTP/1.1 " + (upstream.equals("failing") ? 500 : 200)
-                + " X\r\nContent-Type: application/json\r\nCache-Control: "
+                + " X\r\nContent-Type: application/json\r\nX-Cost: 10\r\nCache-Control: "
                 + (shared ? "s-maxage" : "max-age") + "=600\r\n" + MADE_FOR + ": team="
                 + request.field("X-Team").orElse("") + " person=" + person + "\r\nContent-Length: 2\r\n\r\n{}";
     }

@@ -45,6 +45,9 @@ class ConflictsTest {
             authorize: { cel: "'role' in request.headers" }  | headers: { request: { add: { Role: b } } }                                | | rejects | sets the header Role
             rate-limit: { key: "header:X-Id", rate: 1/s }    | request-id: { header: X-Id, trust: false }                                | | rejects | sets the header X-Id
             ext-authz: { upstream: u, body: 1KiB }           | transform: { request: { accept: [application/xml] } }                     | | rejects | decodes the body
+            rewrite: { request: { headers: { rename: { X-Org: X-Tenant } } } } | |                                                         | rejects | fills the header X-Tenant from the request
+            rewrite: { request: { headers: { set: { X-Tenant: "{query.t}" } } } } | |                                                      | rejects | fills the header X-Tenant from the request
+            rewrite: { request: { headers: { set: { X-Tenant: "t-{consumer.name}" } } } } | |                                              | accepts |
             ext-authz: { upstream: u, body: 1KiB }           | grpc-web: {}                                                              | | rejects | decodes the body
             mcp: {}                                          | transform: { request: { body: [{ merge: { a: 1 } }] } }                   | | rejects | changes the body
             ext-authz: { upstream: u, body: 1KiB }           | transform: { request: { body: [{ merge: { a: 1 } }] } }                   | | warns   | changes the body

@@ -162,6 +162,94 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    void aRuleJudgesTheHeaderThatTheBackendGets() {
+        configure(
+                """
+                policies: [KEYS, { name: own, authorize: { cel: "request.headers['x-tenant'] == consumer.name" } }]
+                routes: [{ name: r, policies: [keys, own], to: app }]
+                """);
+        assertThat(get("bob", "/", "X-Tenant: bob").status()).isEqualTo(200);
+        assertThat(get("bob", "/", "X-Tenant: bob", "Connection: X-Tenant").status())
+                .isEqualTo(403);
+        assertThat(get("bob", "/", "X-Tenant: bob", "X_Tenant: ann").status()).isEqualTo(403);
+    }
+
+    @Test
+    void aCacheThatIsKeyedByTheCallerSharesNothingOfIt() {
+        configure(
+                """
+                policies:
+                  - { name: in-query, authenticate: { any-of: [{ api-key: { query: k } }] } }
+                  - { name: by-key, cache: { key: { query: [k, shared] } } }
+                  - { name: ask, ext-authz: { upstream: authz, timeout: 30s } }
+                  - { name: maybe, authenticate: { any-of: [{ api-key: { header: X-Other } }, { anonymous: {} }] } }
+                  - { name: by-consumer, cache: { key: { consumer: true, ignore-headers: [X-Team] } } }
+                routes:
+                  - { name: a, match: { path: /key }, policies: [in-query, by-key], to: app }
+                  - { name: b, match: { path: /unnamed }, policies: [maybe, ask, by-consumer], to: app }
+                """);
+        for (String person : List.of("ann", "bob")) {
+            assertThat(get(person, "/key?shared&k=" + Gateway.keyOf(person)).received)
+                    .hasSize(1);
+            assertThat(get(person, "/unnamed?private").received).hasSize(1);
+        }
+        assertThat(get("ann", "/key?shared&k=" + Gateway.keyOf("ann")).received)
+                .as("a hit")
+                .isEmpty();
+    }
+
+    @Test
+    void aCostCountsAlthoughARewriteHidesItFromTheClient() {
+        configure(
+                """
+                policies:
+                  - { name: costly, rate-limit: { key: all, quota: { requests: 20, per: year }, cost: { response-header: X-Cost } } }
+                  - { name: hide, rewrite: { response: [{ headers: { remove: [X-Cost] } }] } }
+                routes: [{ name: r, policies: [costly, hide], to: app }]
+                """);
+        assertThat(get("", "/").response.field("X-Cost")).isEmpty();
+        Await.until(
+                () -> "the cost",
+                () -> gateway.get("/v1/limits?policy=costly&key=all").toString().contains("\"used\":10"));
+    }
+
+    @Test
+    void noSpellingOfAPricedOperationPassesAsAnotherOne() {
+        configure(
+                """
+                policies: [{ name: spent, budget: { key: all, balance: 0, PRICES, other-operations: ["POST /v1/**"] } }]
+                routes: [{ name: r, policies: [spent], to: app }]
+                """);
+        assertThat(Stream.of(
+                                CHAT,
+                                "/v1/chat/Completions",
+                                "/v1/chat/completions.json",
+                                "/v1/files",
+                                "/v1/threads/t1/messages")
+                        .map(path -> send("", "POST " + path, ASK).status()))
+                .containsExactly(429, 403, 403, 200, 200);
+    }
+
+    @Test
+    void aCustomersKeyIsNoSecondCredentialWhereNothingNamesIt() {
+        gateway.store(Gateway.CUSTOMER, "customer", Map.of("groups", List.of("portal")));
+        configure(
+                """
+                policies:
+                  - KEYS
+                  - { name: both, authenticate: { all-of: [{ api-key: { header: X-Key } }, { api-key: { header: X-Second } }] } }
+                  - { name: unbanned, authorize: { cel: "consumer.groups[0] != 'banned'" } }
+                routes:
+                  - { name: a, match: { path: /a }, policies: [both], to: app }
+                  - { name: b, match: { path: /b }, policies: [keys, unbanned], to: app }
+                """);
+        assertThat(Stream.of("bob", "customer").map(second -> get("ann", "/a", "X-Second: " + Gateway.keyOf(second))
+                        .status()))
+                .containsExactly(200, 403);
+        assertThat(get("customer", "/b").status()).isEqualTo(403);
+    }
+
+    @Test
     void aHeaderThatWasOnlyRemovedIsStillAKey() {
         configure(
                 """

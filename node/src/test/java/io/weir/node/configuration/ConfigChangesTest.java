@@ -323,7 +323,7 @@ class ConfigChangesTest {
                 200,
                 "PUT /v1/config",
                 MAIN
-                        + "defaults: {parts: [{name: shop, hosts: ['*.shop.test'], paths: [/cart], consumer-groups: [buyers], upstreams: [orders]}]}\n");
+                        + "defaults: {parts: [{name: shop, hosts: ['*.shop.test'], paths: [/cart], consumer-groups: [buyers], consumers: [c], upstreams: [orders]}]}\n");
         String login = "authenticate: {any-of: [{api-key: {header: X-Key}}]%s}";
         for (String match : List.of(
                 "path: /cart",
@@ -340,7 +340,8 @@ class ConfigChangesTest {
 
         expect(201, "PUT /routes/r", "{match: {hosts: [a.shop.test], path: /cart/**}, to: orders}", token);
         expect(201, "PUT /consumers/c", "groups: [buyers]", token);
-        expect(201, "PUT /policies/login", login.formatted(", consumer-groups: [buyers]"), token);
+        expect(403, "PUT /policies/login", login.formatted(", consumer-groups: [buyers]"), token);
+        expect(201, "PUT /policies/login", login.formatted(", consumer-groups: [buyers], other-routes: keep"), token);
     }
 
     @Test
@@ -350,19 +351,23 @@ class ConfigChangesTest {
                 + """
                 policies:
                   - {name: login, authenticate: {any-of: [{api-key: {header: X-Key}}]}}
-                  - {name: boss, authorize: {consumer: chief}}
+                  - {name: boss, authorize: {cel: "consumer.name == 'shop-chief'"}}
                 defaults: {parts: [{name: shop%s}]}
                 """;
         String key = "api-keys: [{name: k, sha256: " + "7e".repeat(32) + ", scopes: [admin]}]";
         Map<String, String> needs = Map.of(
-                "PUT /consumers/a {groups: [buyers], plan: enterprise}",
+                "PUT /consumers/shop-a {groups: [buyers], plan: enterprise}",
                 "plans",
-                "PUT /consumers/b {groups: [buyers], metadata: {tenant: bank}}",
+                "PUT /consumers/shop-b {groups: [buyers], metadata: {tenant: bank}}",
                 "fields",
-                "PUT /consumers/c {groups: [buyers], external-id: cus_1}",
+                "PUT /consumers/shop-c {groups: [buyers], external-id: cus_1}",
                 "fields",
-                "PUT /consumers/d {groups: [buyers], " + key + "}",
+                "PUT /consumers/shop-d {groups: [buyers], " + key + "}",
                 "fields",
+                "PUT /consumers/shop-j {groups: [buyers], jwt: [{issuer: 'https://id.test', subject: alice}]}",
+                "fields",
+                "PUT /upstreams/same {endpoints: ['127.0.0.1:9001']}",
+                "upstreams",
                 "PUT /routes/e {match: {path: /cart}, to: orders}",
                 "upstreams",
                 "PUT /routes/f {match: {path: /cart/f}, respond: {status: 200}, policies: [theirs]}",
@@ -372,25 +377,28 @@ class ConfigChangesTest {
         expect(200, "PUT /v1/config", main.formatted(""));
         expect(201, "PUT /policies/theirs?part=other", "rate-limit: {rate: 1/s, key: all}");
         expect(403, "PUT /routes/r", "{match: {path: /r}, respond: {status: 200}}", token);
-        expect(403, "PUT /consumers/c", "groups: [buyers]", token);
+        expect(403, "PUT /consumers/shop-c", "groups: [buyers]", token);
 
         String place = ", paths: [/cart], consumer-groups: [buyers]";
         expect(200, "PUT /v1/config", main.formatted(place));
         needs.forEach((change, field) ->
                 assertThat(change(403, change, token)).contains("in " + field + " of the part's scope"));
-        expect(403, "PUT /consumers/chief", "groups: [buyers]", token);
+        expect(403, "PUT /consumers/shop-chief", "groups: [buyers]", token);
+        expect(403, "PUT /consumers/carol", "groups: [buyers]", token);
         expect(201, "PUT /routes/shared", "{match: {path: /cart/s}, respond: {status: 200}, policies: [login]}", token);
 
         expect(
                 200,
                 "PUT /v1/config",
-                main.formatted(place + ", plans: [enterprise], upstreams: ['*'], policies: [theirs],"
-                        + " fields: [consumers.metadata, consumers.external-id, consumers.api-keys.scopes]"));
+                main.formatted(
+                        place + ", plans: [enterprise], upstreams: ['*'], policies: [theirs],"
+                                + " fields: [consumers.metadata, consumers.external-id, consumers.jwt, consumers.api-keys.scopes]"));
         needs.keySet().forEach(change -> change(201, change, token));
 
         expect(200, "PUT /v1/config", main.formatted(place));
-        expect(200, "PATCH /consumers/a", "disabled: true", token);
-        expect(200, "PATCH /routes/e", "priority: 1", token);
+        expect(200, "PATCH /consumers/shop-a", "disabled: true", token);
+        expect(403, "PATCH /routes/e", "match: {path: /cart/**}", token);
+        expect(200, "DELETE /routes/e", "", token);
     }
 
     private String change(int status, String change, String[] token) {

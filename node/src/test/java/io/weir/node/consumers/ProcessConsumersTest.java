@@ -227,7 +227,7 @@ class ProcessConsumersTest {
                 .contains(
                         "delete 1 stored consumer",
                         "add 1 stored consumer",
-                        "stored consumer c-1 credentials, groups or a plan back",
+                        "stored consumer c-1 earlier credentials or attributes back",
                         "raise 1 quota count");
         assertThat(weir(0, "consumer export")).isEqualTo(exported);
         assertThat(who(EDGE, "X-Key: key-1")).isEqualTo("c-1 - -");

@@ -48,6 +48,11 @@ public record AccessReport(long revision, List<Entry> access, List<String> close
                             + (reason.isEmpty() ? "" : " (" + reason + ")"));
         }
 
+        /** Of a credential, whose routes are not worked out. */
+        public static Gain ofAllRoutes(String who, String reason) {
+            return new Gain(who, List.of(), false, reason, "its routes: " + who + " (" + reason + ")");
+        }
+
         /** The first names, and how many follow. */
         public static String some(List<String> names) {
             return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))

@@ -27,7 +27,7 @@ public record RestoreReport(
     /**
      * {@code POST /v1/restore/rows}: what happens to stored consumers and to the counts of quotas.
      *
-     * @param consumersRegaining get a credential, a group or a plan back, or are enabled again
+     * @param consumersRegaining get a credential or attributes back, or are enabled again
      * @param regaining the first of their names
      */
     public record Rows(

@@ -27,7 +27,7 @@ public interface AccessSubject extends Expression.Values {
     /** Empty when there is none. */
     String plan();
 
-    /** The same request and claims from a consumer with another name, and without groups, plan, scopes and metadata. */
+    /** The same request and claims from a consumer with a name and a group that no rule has, and without plan, scopes and metadata. */
     AccessSubject asStranger();
 
     /** The method's token. */

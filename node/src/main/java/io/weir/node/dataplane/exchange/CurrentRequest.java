@@ -65,7 +65,13 @@ final class CurrentRequest implements RequestHead {
             boolean forgeable = fields.known(field) == KnownHeader.X_FORWARDED_FOR
                     || RequestHeadWriter.isUntrusted(fields.known(field), peer.trusted());
             int start = sent.nameStart(field);
-            if (!forgeable && !isSet(start, sent.nameEnd(field)) && !changes.isReserved(start, sent.nameEnd(field))) {
+            // A backend never gets a header that Connection names. Only one that a policy has consumed still counts.
+            boolean hidden = fields.isNamedByConnection(field)
+                    && !RequestHeadWriter.isDropped(sent.buffer(), fields, field, changes.droppedHeaders);
+            if (!forgeable
+                    && !hidden
+                    && !isSet(start, sent.nameEnd(field))
+                    && !changes.isReserved(start, sent.nameEnd(field))) {
                 add(start, sent.nameEnd(field), sent.valueStart(field), sent.valueEnd(field));
             }
         }

@@ -62,6 +62,9 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Nullable
     Consumer<ParsedResponse> headListener;
 
+    @Nullable
+    Consumer<ParsedResponse> untranslatedHeadListener;
+
     int timesSent;
 
     /** A policy has chosen an upstream that is none of the route's. It gets neither the route's host nor its secrets. */
@@ -102,6 +105,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         denied = null;
         plugin = null;
         headListener = null;
+        untranslatedHeadListener = null;
         target = null;
         elsewhere = false;
         stuckTo = null;
@@ -363,6 +367,12 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public void onUpstreamHead(Consumer<ParsedResponse> listener) {
         headListener = headListener == null ? listener : headListener.andThen(listener);
+    }
+
+    @Override
+    public void onUntranslatedHead(Consumer<ParsedResponse> listener) {
+        untranslatedHeadListener =
+                untranslatedHeadListener == null ? listener : untranslatedHeadListener.andThen(listener);
     }
 
     @Override

@@ -10,6 +10,8 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TrafficRecorder.MirrorSkip;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.support.HeapBudget;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
@@ -28,6 +30,7 @@ final class MirroredRequest extends SideRequest {
     private static final long DEFAULT_NANOS = 60_000_000_000L;
 
     private final RoutePlan route;
+    private final @Nullable CredentialLifetime credential;
     private final AtomicInteger inFlight;
     /** Without the empty line. */
     private final byte[] head;
@@ -46,6 +49,8 @@ final class MirroredRequest extends SideRequest {
             int length) {
         super(exchange, traffic, upstream, endpoint, exchange.call.copy(), body, length);
         route = exchange.route();
+        Identity caller = exchange.context.identity();
+        credential = caller == null ? null : caller.lifetime();
         inFlight = traffic.pools().mirrored(upstream);
         bodyBytes = body.length;
         isHead = exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers();
@@ -57,6 +62,11 @@ final class MirroredRequest extends SideRequest {
         boolean trailers = endpoint.protocol() != UpstreamProtocol.HTTP_1_1;
         RequestHeadWriter.write(lines, exchange, endpoint.origin(), false, trailers, record.startNanos, true);
         head = Arrays.copyOf(lines.bytes(), lines.length() - 2);
+    }
+
+    @Override
+    boolean isWithdrawn() {
+        return credential != null && loop.snapshots().current().routing().isRevoked(credential);
     }
 
     /**

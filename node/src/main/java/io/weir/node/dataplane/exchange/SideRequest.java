@@ -121,8 +121,13 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         }
     }
 
+    /** Whether it is no longer to be sent, after a wait. */
+    boolean isWithdrawn() {
+        return false;
+    }
+
     private void connect(boolean admitted) {
-        if (!admitted) {
+        if (!admitted || isWithdrawn()) {
             end(UpstreamFailure.OVERLOADED);
             return;
         }

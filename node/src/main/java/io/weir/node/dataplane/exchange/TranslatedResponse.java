@@ -82,6 +82,9 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
             return;
         }
         exchange.call.onResponseHead(response);
+        if (exchange.context.untranslatedHeadListener != null) {
+            exchange.context.untranslatedHeadListener.accept(response);
+        }
         if (framing == BodyReader.Framing.CHUNKED) {
             chunks = BodyReader.unchunking(true);
         }

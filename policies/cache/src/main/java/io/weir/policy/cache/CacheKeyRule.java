@@ -194,9 +194,18 @@ final class CacheKeyRule {
             return "";
         }
         StringBuilder set = new StringBuilder();
+        List<String> present = new ArrayList<>();
         for (QueryParameter parameter : QueryParameter.in(exchange.request().query())) {
+            present.add(parameter.name());
             if (!isKeyed(parameter.name()) && !route.query().contains(parameter.name())) {
                 set.append(parameter.raw()).append('&');
+            }
+        }
+        // A listed parameter that was removed, such as an API key, is not in the URL of the key.
+        RequestHead head = exchange.current();
+        for (QueryParameter parameter : QueryParameter.in(head.text(head.queryStart(), head.queryEnd()))) {
+            if (query.isPresent() && isKeyed(parameter.name()) && !present.contains(parameter.name())) {
+                set.append('-').append(parameter.raw()).append('&');
             }
         }
         return set.toString();

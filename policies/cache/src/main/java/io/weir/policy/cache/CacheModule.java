@@ -1,5 +1,7 @@
 package io.weir.policy.cache;
 
+import io.weir.config.model.Credential;
+import io.weir.config.model.Policy;
 import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
@@ -39,7 +41,12 @@ public final class CacheModule implements PolicyModule {
         CachedPaths cached = new CachedPaths(gateway.configuration());
 
         filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
-            RouteKey key = RouteKey.of(route.name(), route.digest(), route.inputs(), route.changeResponses());
+            RouteKey key = RouteKey.of(
+                    route.name(),
+                    route.digest(),
+                    route.inputs(),
+                    route.changeResponses(),
+                    route.policies().stream().anyMatch(CacheModule::asksAServer));
             return new CacheFilter(policy, stores, key, sameResource(route), gateway.identityHeaders(route));
         });
         filters.anyRoute(
@@ -56,5 +63,12 @@ public final class CacheModule implements PolicyModule {
     @Override
     public Optional<Caches> openCaches(Path dataDir) {
         return Optional.of(new CacheStores(dataDir));
+    }
+
+    private static boolean asksAServer(Policy policy) {
+        return !policy.admissions().isEmpty()
+                || policy instanceof Policy.Authenticate authenticate
+                        && authenticate.requirement().credentials().stream()
+                                .anyMatch(Credential.ForwardAuth.class::isInstance);
     }
 }

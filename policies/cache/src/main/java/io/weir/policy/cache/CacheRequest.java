@@ -65,7 +65,8 @@ record CacheRequest(
                 has(head, IF_NONE_MATCH) || !route.changed() && has(head, IF_MODIFIED_SINCE),
                 ByteRanges.isKnown(text(head, RANGE)),
                 has(head, IF_MATCH) || has(head, IF_UNMODIFIED_SINCE),
-                (known ? !ofItsOwn : has(head, AUTHORIZATION)) || rule.own().hasExtraIdentity(exchange),
+                (known ? !ofItsOwn : has(head, AUTHORIZATION) || rule.byConsumer() && route.guardedElsewhere())
+                        || rule.own().hasExtraIdentity(exchange),
                 rule.isSharedOnly(exchange));
     }
 

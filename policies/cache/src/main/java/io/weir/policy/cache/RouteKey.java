@@ -13,20 +13,29 @@ import java.util.List;
  * @param groups whether the rules read groups of the route's regular expressions
  * @param metadata whether the rules read the consumer's metadata
  * @param changed whether responses are transformed
+ * @param guardedElsewhere whether another server admits the callers, perhaps without naming them
  */
 public record RouteKey(
-        String route, List<HeaderName> headers, List<String> query, boolean groups, boolean metadata, boolean changed) {
+        String route,
+        List<HeaderName> headers,
+        List<String> query,
+        boolean groups,
+        boolean metadata,
+        boolean changed,
+        boolean guardedElsewhere) {
     private static final char DIGEST = '~';
 
     /** @param digest of the rules; empty: there are none */
-    public static RouteKey of(String name, String digest, RequestInputs inputs, boolean changed) {
+    public static RouteKey of(
+            String name, String digest, RequestInputs inputs, boolean changed, boolean guardedElsewhere) {
         return new RouteKey(
                 digest.isEmpty() ? name : name + DIGEST + digest,
                 inputs.headers().stream().sorted().map(HeaderName::of).toList(),
                 inputs.query().stream().sorted().toList(),
                 inputs.groups(),
                 inputs.metadata(),
-                changed);
+                changed,
+                guardedElsewhere);
     }
 
     /** The route's name alone. */

@@ -1,0 +1,131 @@
+package io.weir.config.access;
+
+import io.weir.config.access.Condition.Kind;
+import io.weir.config.model.Consumer;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
+import io.weir.protocol.admin.AccessReport.Gain;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The gains from changed consumers, and from who can become one. What a changed rule gives an unchanged consumer is reported with the rule. */
+final class ConsumerGains {
+    private final AccessGains gains;
+    private final Instant now;
+    private final Map<List<Grant>, List<String>> byGrants = new LinkedHashMap<>();
+    private final Set<String> named;
+
+    /** The names of those that are now the first caller, and were the others. */
+    private final Map<List<Caller>, List<String>> alike = new LinkedHashMap<>();
+
+    private ConsumerGains(AccessGains gains, Instant now) {
+        this.gains = gains;
+        this.now = now;
+        gains.after.routes().forEach(route -> byGrants.computeIfAbsent(
+                        gains.after.exact(route), any -> new ArrayList<>())
+                .add(route.name()));
+        named = byGrants.keySet().stream()
+                .flatMap(List::stream)
+                .flatMap(grant -> grant.conditions().stream())
+                .filter(condition -> condition.kind() == Kind.CONSUMER)
+                .flatMap(condition -> condition.values().stream())
+                .map(Condition.Value::text)
+                .collect(Collectors.toSet());
+    }
+
+    static void compare(AccessGains gains, Instant now) {
+        GatewayConfig before = gains.before.config();
+        GatewayConfig after = gains.after.config();
+        if (!before.consumers().equals(after.consumers())) {
+            new ConsumerGains(gains, now).compare(before.consumers(), after.consumers());
+        }
+        for (Plan plan : after.plans()) {
+            if (isOpenToAll(after, plan)
+                    && !before.plan(plan.name())
+                            .filter(former -> isOpenToAll(before, former))
+                            .isPresent()) {
+                gains.add(
+                        "whoever can log in to a portal",
+                        false,
+                        "the plan " + plan.name() + " is offered without approval",
+                        Stream.concat(plan.routes().stream(), plan.apis().stream())
+                                .toList());
+            }
+        }
+    }
+
+    private static boolean isOpenToAll(GatewayConfig config, Plan plan) {
+        return !plan.approval()
+                && config.policies().stream()
+                        .anyMatch(policy -> policy.offeredPlans().contains(plan.name()));
+    }
+
+    private void compare(List<Consumer> before, List<Consumer> after) {
+        Map<String, Consumer> known = before.stream()
+                .collect(
+                        Collectors.toMap(Consumer::name, Function.identity(), (one, other) -> one, LinkedHashMap::new));
+        Map<String, Consumer> holders = new HashMap<>();
+        before.forEach(consumer -> consumer.apiKeys().forEach(key -> holders.put(key.sha256(), consumer)));
+        for (Consumer consumer : after) {
+            Consumer former = known.remove(consumer.name());
+            if (consumer.equals(former)) {
+                continue;
+            }
+            Caller caller = Caller.of(consumer, now);
+            Caller stranger = Caller.undeclared(consumer.name());
+            note(consumer.name(), caller, former == null ? stranger : Caller.of(former, now));
+            // A subject or a certificate belongs to somebody, and so does the key of another consumer.
+            if (former != null
+                    && !(former.tokens().containsAll(consumer.tokens())
+                            && former.certificates().containsAll(consumer.certificates()))) {
+                note(consumer.name(), caller.withOnly(Set.of(Login.CredentialType.CERTIFICATE)), stranger.unnamed());
+            }
+            consumer.apiKeys().stream()
+                    .flatMap(key -> Stream.ofNullable(holders.get(key.sha256())))
+                    .filter(holder -> former != null && !holder.name().equals(consumer.name()))
+                    .forEach(holder -> note(consumer.name(), caller, Caller.of(holder, now)));
+        }
+        // Its name is free for the subject of a token.
+        known.values()
+                .forEach(removed -> note(removed.name(), Caller.undeclared(removed.name()), Caller.of(removed, now)));
+        alike.forEach((callers, names) -> byGrants.forEach((grants, reached) -> {
+            for (Grant gained : AccessGains.subtract(left(callers.get(0), grants), left(callers.get(1), grants))) {
+                String who = (names.size() == 1 ? "the consumer " : "the consumers ") + Gain.some(names) + " "
+                        + gained.how();
+                gains.add(
+                        who,
+                        !gained.isCertain(),
+                        callers.get(0).role() == Caller.Role.UNDECLARED ? "the name is no longer a consumer's" : "",
+                        reached);
+            }
+        }));
+    }
+
+    private void note(String name, Caller next, Caller former) {
+        List<String> names = alike.computeIfAbsent(
+                Stream.of(next, former)
+                        .map(caller -> named.contains(caller.name()) ? caller : caller.unnamed())
+                        .toList(),
+                any -> new ArrayList<>());
+        if (names.isEmpty() || !names.get(names.size() - 1).equals(name)) {
+            names.add(name);
+        }
+    }
+
+    /** Whether a token has the consumer's name or a subject that it declares makes no difference here. */
+    private static List<Grant> left(Caller caller, List<Grant> grants) {
+        return caller.left(grants).stream()
+                .map(grant -> grant.with(grant.conditions().stream()
+                        .filter(condition -> !condition.equals(Condition.BY_NAME))
+                        .toList()))
+                .toList();
+    }
+}

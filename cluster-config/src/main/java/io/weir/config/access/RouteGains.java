@@ -1,0 +1,181 @@
+package io.weir.config.access;
+
+import io.weir.config.model.Api;
+import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The gains from the rules of routes, and from which requests they match. */
+final class RouteGains {
+    private static final String OTHER_REQUESTS = "the route matches other requests";
+
+    private final AccessGains gains;
+
+    /** By the present name. */
+    private final Map<String, RouteDescription> formers = new HashMap<>();
+
+    /** They no longer get all of their requests. */
+    private final List<RouteDescription> vacated = new ArrayList<>();
+
+    private RouteGains(AccessGains gains) {
+        this.gains = gains;
+    }
+
+    static void compare(AccessGains gains) {
+        RouteGains routes = new RouteGains(gains);
+        routes.pair();
+        BackendGains backends = new BackendGains(gains);
+        gains.after.routes().forEach(route -> routes.compare(route, backends));
+        routes.compareOrder();
+        routes.compareSuccessors();
+    }
+
+    /** A route keeps its name, or else all of its match. */
+    private void pair() {
+        Map<String, RouteDescription> gone = new LinkedHashMap<>();
+        gains.before.routes().forEach(route -> gone.put(route.name(), route));
+        gains.after.routes().forEach(route -> Optional.ofNullable(gone.remove(route.name()))
+                .ifPresent(former -> formers.put(route.name(), former)));
+        Map<String, RouteDescription> byMatch = new HashMap<>();
+        gone.values().forEach(route -> byMatch.put(route.match().toString(), route));
+        for (RouteDescription route : gone.isEmpty() ? List.<RouteDescription>of() : gains.after.routes()) {
+            RouteDescription renamed = formers.containsKey(route.name())
+                    ? null
+                    : byMatch.remove(route.match().toString());
+            if (renamed != null) {
+                formers.put(route.name(), renamed);
+                gone.remove(renamed.name());
+            }
+        }
+        vacated.addAll(gone.values());
+    }
+
+    private void compare(RouteDescription route, BackendGains backends) {
+        RouteDescription former = formers.get(route.name());
+        if (former == null) {
+            gains.add(route, List.of(), "the route is new");
+            return;
+        }
+        boolean moved = !former.match().equals(route.match());
+        if (moved && !isWithin(route, former) || isVersionWider(route, former)) {
+            gains.add(route, List.of(), OTHER_REQUESTS);
+        } else {
+            gains.add(route, gains.before.exact(former), "");
+            backends.compare(route, former);
+        }
+        if (moved && !(isWithin(former, route) && isAtLeastAsOpen(route.match(), former.match()))) {
+            vacated.add(former);
+        }
+    }
+
+    /** All that decides which route gets a request, except the hosts and what is a condition of grants. */
+    private static String place(RouteDescription route) {
+        Route.Match match = route.match();
+        Route.Match.Extras extras = match.extras();
+        // Regular expressions are equal only as text.
+        return List.of(
+                        match.pathText(),
+                        match.headers(),
+                        match.query(),
+                        match.cookies(),
+                        match.priority(),
+                        extras.rank(),
+                        extras.sites(),
+                        extras.scheme(),
+                        extras.uri(),
+                        extras.not())
+                .toString();
+    }
+
+    private static boolean isWithin(RouteDescription route, RouteDescription other) {
+        List<String> hosts = route.match().hosts();
+        List<String> allowed = other.match().hosts();
+        // A route that names its hosts wins against those that do not.
+        return place(route).equals(place(other)) && hosts.isEmpty() == allowed.isEmpty() && allowed.containsAll(hosts);
+    }
+
+    private static boolean isVersionWider(RouteDescription route, RouteDescription former) {
+        if (route.version().isEmpty() || former.version().isEmpty()) {
+            return false;
+        }
+        Api.Version now = route.version().get().own();
+        Api.Version before = former.version().get().own();
+        return now.isDefault() && !before.isDefault()
+                || now.sunset().orElse(LocalDate.MAX).isAfter(before.sunset().orElse(LocalDate.MAX))
+                || !route.version()
+                        .get()
+                        .api()
+                        .versioning()
+                        .equals(former.version().get().api().versioning());
+    }
+
+    private static boolean isAtLeastAsOpen(Route.Match match, Route.Match former) {
+        return Stream.<Function<Route.Match, List<String>>>of(
+                        Route.Match::methods, Route.Match::listeners, one -> one.extras()
+                                .addresses())
+                .allMatch(list -> list.apply(match).isEmpty()
+                        || !list.apply(former).isEmpty() && list.apply(match).containsAll(list.apply(former)));
+    }
+
+    /** Among routes with regular expressions or equal ranks, the earlier one wins. */
+    private void compareOrder() {
+        List<RouteDescription> ordered = gains.after.routes().stream()
+                .filter(route -> RoutePaths.dependsOnOrder(route.match()) && formers.containsKey(route.name()))
+                .toList();
+        Map<String, Integer> oldPlaces = new HashMap<>();
+        if (ordered.size() > 1) {
+            gains.before.routes().forEach(route -> oldPlaces.put(route.name(), oldPlaces.size()));
+        }
+        int[] places = ordered.stream()
+                .mapToInt(route -> oldPlaces.getOrDefault(
+                        formers.getOrDefault(route.name(), route).name(), 0))
+                .toArray();
+        int lowestLater = Integer.MAX_VALUE;
+        for (int i = places.length - 1; i >= 0; lowestLater = Math.min(lowestLater, places[i--])) {
+            for (int later = i + 1; lowestLater < places[i] && later < places.length; later++) {
+                RouteDescription overtaken = gains.before.routes().get(places[later]);
+                if (places[later] < places[i]
+                        && RoutePaths.mayOverlap(ordered.get(i).match(), overtaken.match())) {
+                    takesOver(ordered.get(i), overtaken);
+                }
+            }
+        }
+    }
+
+    private void compareSuccessors() {
+        if (!vacated.isEmpty()) {
+            RoutePaths paths = new RoutePaths(gains.after.routes());
+            for (RouteDescription former : vacated) {
+                paths.successorsOf(former).stream()
+                        .filter(route -> !formers.getOrDefault(route.name(), route)
+                                .name()
+                                .equals(former.name()))
+                        .forEach(route -> takesOver(route, former));
+            }
+        }
+    }
+
+    /** That matters if the requests reach the same upstream, or did not reach any. */
+    private void takesOver(RouteDescription route, RouteDescription former) {
+        boolean shielded = !former.forwards()
+                && (route.forwards() || route.route().flatMap(Route::files).isPresent());
+        if (shielded || former.upstreams().stream().anyMatch(route.upstreams()::contains)) {
+            Grant place = Grant.ANYONE.with(Access.place(former.match()));
+            gains.add(
+                    route,
+                    gains.after.exact(route).stream()
+                            .flatMap(grant -> grant.and(place).stream())
+                            .toList(),
+                    shielded ? List.of() : gains.before.exact(former),
+                    "it gets requests of the route " + former.name());
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.weir.config.access;
+
+import io.weir.config.model.Route.Match;
+import io.weir.config.model.RouteDescription;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Finds the routes that can match the same requests. It compares hosts, paths, methods and listeners; in doubt, they overlap. */
+final class RoutePaths {
+    private static final String REST = "**";
+
+    /** By the part of the path before any parameter, with a slash at its end. */
+    private final NavigableMap<String, List<RouteDescription>> byPrefix = new TreeMap<>();
+
+    RoutePaths(List<RouteDescription> routes) {
+        routes.forEach(route -> byPrefix.computeIfAbsent(prefix(route.match()), any -> new ArrayList<>(1))
+                .add(route));
+    }
+
+    static String prefix(Match match) {
+        return (match.path() + "/")
+                .replaceFirst("(\\{|\\*\\*).*", "")
+                .replaceFirst("[^/]*$", "")
+                .replace("//", "/");
+    }
+
+    /** Those whose paths begin with this prefix. */
+    Stream<RouteDescription> below(String prefix) {
+        return byPrefix.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
+                .flatMap(List::stream);
+    }
+
+    /** The routes that can get the requests of one that is gone. */
+    List<RouteDescription> successorsOf(RouteDescription gone) {
+        Match own = gone.match();
+        String prefix = prefix(own);
+        List<RouteDescription> overlapping = Stream.concat(
+                        below(prefix),
+                        IntStream.range(1, prefix.length())
+                                .filter(end -> prefix.charAt(end - 1) == '/')
+                                .mapToObj(end -> byPrefix.getOrDefault(prefix.substring(0, end), List.of()))
+                                .flatMap(List::stream))
+                .filter(route -> mayOverlap(route.match(), own) && !alwaysWins(route.match(), own))
+                .toList();
+        List<Match> covering = overlapping.stream()
+                .map(RouteDescription::match)
+                .filter(match -> covers(match, own))
+                .toList();
+        return overlapping.stream()
+                .filter(route -> covering.stream().noneMatch(cover -> alwaysWins(cover, route.match())))
+                .toList();
+    }
+
+    static boolean dependsOnOrder(Match match) {
+        return match.pathRegex().isPresent()
+                || match.hosts().size() != match.possibleHosts().size()
+                || match.extras().rank() > 0;
+    }
+
+    static boolean mayOverlap(Match one, Match other) {
+        List<String> first = segments(one);
+        List<String> second = segments(other);
+        for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
+            String own = i < first.size() ? first.get(i) : "";
+            String theirs = i < second.size() ? second.get(i) : "";
+            if (own.equals(REST) || theirs.equals(REST)) {
+                break;
+            } else if (!own.equals(theirs)
+                    && (own.isEmpty() || theirs.isEmpty() || !own.contains("{") && !theirs.contains("{"))) {
+                return false;
+            }
+        }
+        return overlap(one.methods(), other.methods())
+                && overlap(one.listeners(), other.listeners())
+                && haveCommonHosts(one.possibleHosts(), other.possibleHosts());
+    }
+
+    private static List<String> segments(Match match) {
+        return List.of((match.pathRegex().isPresent() ? prefix(match) + REST : match.path()).split("/"));
+    }
+
+    private static boolean overlap(List<String> one, List<String> other) {
+        return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
+    }
+
+    static boolean haveCommonHosts(List<String> one, List<String> other) {
+        return one.isEmpty()
+                || other.isEmpty()
+                || one.stream().anyMatch(host -> other.stream()
+                        .anyMatch(theirs -> includes(host, theirs) || includes(theirs, host)));
+    }
+
+    private static boolean includes(String pattern, String host) {
+        return pattern.equals(host) || pattern.startsWith("*.") && host.endsWith(pattern.substring(1));
+    }
+
+    /** Whether it matches all requests of the other. */
+    private static boolean covers(Match match, Match other) {
+        return match.fieldCount() == 0
+                && !dependsOnOrder(match)
+                && match.extras().sites().isEmpty()
+                && isPrefixOf(match, other)
+                && hasAll(match.hosts(), other.hosts())
+                && hasAll(match.methods(), other.methods())
+                && hasAll(match.listeners(), other.listeners());
+    }
+
+    private static boolean hasAll(List<String> own, List<String> other) {
+        return own.isEmpty() || !other.isEmpty() && own.containsAll(other);
+    }
+
+    private static boolean isPrefixOf(Match match, Match other) {
+        return match.path().equals(prefix(match) + REST) && prefix(other).startsWith(prefix(match));
+    }
+
+    /** Whether it gets the requests that both match. */
+    private static boolean alwaysWins(Match match, Match other) {
+        if (match.priority() != other.priority()) {
+            return match.priority() > other.priority();
+        }
+        boolean longer = isPrefixOf(other, match) && !match.path().equals(other.path());
+        return !dependsOnOrder(match)
+                && !dependsOnOrder(other)
+                && !other.isLocal()
+                && (other.hosts().isEmpty() && !match.hosts().isEmpty()
+                        || match.hosts().equals(other.hosts()) && longer);
+    }
+}
