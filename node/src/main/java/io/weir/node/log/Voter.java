@@ -57,6 +57,9 @@ final class Voter {
     /** The sessions whose batch this leader has appended and not applied yet. */
     private final Map<Long, Long> underWay = new HashMap<>();
 
+    /** The library's timers wait for up to an hour. The loop has only their keys, so that they keep no closed voter in the heap. */
+    private final Map<Object, Runnable> timers = new HashMap<>();
+
     private LogState state;
     private long applied;
     /** Handed to the library, and not yet in its log. */
@@ -141,7 +144,15 @@ final class Voter {
     /** From now on nothing that the library does has an effect. */
     void close() {
         closed = true;
+        timers.clear();
         merger.close();
+    }
+
+    /** Static, so that the result does not refer to the voter. */
+    private static Runnable timer(Map<Object, Runnable> timers, Runnable task) {
+        Object key = new Object();
+        timers.put(key, task);
+        return () -> Optional.ofNullable(timers.remove(key)).ifPresent(Runnable::run);
     }
 
     private void later(Runnable task) {
@@ -330,7 +341,9 @@ final class Voter {
             boolean atOnce = !timerStarted
                     && file.group().voters().equals(List.of(file.identity().self()));
             timerStarted = true;
-            loop.schedule(unlessClosed(task), atOnce ? 0 : unit.toMillis(delay));
+            if (!closed) {
+                loop.schedule(timer(timers, unlessClosed(task)), atOnce ? 0 : unit.toMillis(delay));
+            }
         }
 
         @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -326,6 +327,27 @@ class LogStoriesTest {
             CompletableFuture<?> invalid = machine.run().client.write(halfAPair, Duration.ofMillis(WRITE_MILLIS));
             assertThat(writes(world, machine)).isTrue();
             assertThat(invalid).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void voterThatHasFailedLeavesTheHeap() {
+        story(3, world -> {
+            Machine full = world.followers().get(0);
+            WeakReference<Tables> former =
+                    new WeakReference<>(full.server().tables().orElseThrow());
+            full.disk.full = true;
+            assertThat(writes(world, world.leader())).isTrue();
+            await(world, () -> !full.status().failure().isEmpty());
+            full.disk.full = false;
+            await(world, () -> full.status().failure().isEmpty());
+            world.run(5_000);
+            // The node's client turns to the tables of the new voter with the next change.
+            assertThat(writes(world, full)).isTrue();
+            assertThat(catchesUp(world, full)).isTrue();
+
+            System.gc();
+            assertThat(former.get()).isNull();
         });
     }
 
