@@ -432,7 +432,12 @@ public final class LogServer {
 
     private void take(Voter voter, VoterPlan.Step step, Group from, Runnable then) {
         stepping = true;
-        voter.take(step, from).thenAccept(done -> {
+        // An answer of the stopped voter itself, which has returned, changes the plan.
+        CompletableFuture<Boolean> wanted = step.action() == VoterPlan.Action.RETIRE
+                ? voter.callRoll()
+                        .thenApply(answered -> answered && plan(from).next().equals(Optional.of(step)))
+                : CompletableFuture.completedFuture(true);
+        wanted.thenCompose(still -> still ? voter.take(step, from) : wanted).thenAccept(done -> {
             if (done) {
                 log(step);
                 then.run();
@@ -450,7 +455,7 @@ public final class LogServer {
     private static void log(VoterPlan.Step step) {
         if (step.action() == VoterPlan.Action.PROMOTE) {
             LOG.info("{} is a voter now", step.node().name());
-        } else if (step.action() == VoterPlan.Action.REMOVE) {
+        } else if (step.action() == VoterPlan.Action.REMOVE || step.action() == VoterPlan.Action.RETIRE) {
             LOG.info("{} is no voter any more", step.node().name());
         }
     }

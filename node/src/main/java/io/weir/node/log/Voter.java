@@ -46,6 +46,9 @@ final class Voter {
     private static final int LEADER_TIMEOUT_SECONDS = 2;
     private static final int REPORT_SECONDS = 3600;
 
+    /** A query that only shows that a majority answers. */
+    private static final String ROLL_CALL = "roll call";
+
     private final LogFile file;
     private final Loop loop;
     private final Effects effects;
@@ -305,6 +308,12 @@ final class Voter {
                 });
     }
 
+    /** Completes with whether a majority has answered. */
+    CompletableFuture<Boolean> callRoll() {
+        return node.query(ROLL_CALL, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
+                .handle((result, failure) -> failure == null && !closed);
+    }
+
     /** Completes with whether it has succeeded. */
     CompletableFuture<Boolean> take(VoterPlan.Step step, Group from) {
         CompletableFuture<?> done =
@@ -313,7 +322,8 @@ final class Voter {
                     case PROMOTE ->
                         node.changeMembership(
                                 step.node(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER, from.index());
-                    case REMOVE -> node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
+                    case REMOVE, RETIRE ->
+                        node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
                     case HAND_OVER -> node.transferLeadership(step.node());
                 };
         return done.handle((result, failure) -> failure == null);
@@ -367,6 +377,9 @@ final class Voter {
 
         @Override
         public Object runOperation(long index, Object operation) {
+            if (ROLL_CALL.equals(operation)) {
+                return operation;
+            }
             if (operation instanceof Frame.Read read) {
                 return state.read(read);
             }

@@ -14,6 +14,8 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
         ADMIT,
         PROMOTE,
         REMOVE,
+        /** Removes a stopped voter once a majority has answered. The others may count as alive for seconds after a loss. */
+        RETIRE,
         HAND_OVER
     }
 
@@ -93,8 +95,8 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
                 .filter(peer -> peer.stored() == 0 && peer.phase() == Peer.Phase.RUNNING && !group.has(peer.id()))
                 .min(Comparator.comparing(Peer::name));
         return newcomer.map(peer -> predecessor(peer)
-                .or(this::stoppedInOrder)
                 .map(former -> new Step(Action.REMOVE, former))
+                .or(() -> stoppedInOrder().map(former -> new Step(Action.RETIRE, former)))
                 .orElseGet(() -> new Step(Action.ADMIT, new VoterId(peer.id(), peer.name()))));
     }
 

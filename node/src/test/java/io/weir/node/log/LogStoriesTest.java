@@ -365,6 +365,22 @@ class LogStoriesTest {
     }
 
     @Test
+    void stoppedVoterKeepsItsPlaceIfAnotherHasJustLostItsDisk() {
+        story(3, world -> {
+            Machine emptied = world.followers().get(0);
+            Machine stopped = world.followers().get(1);
+            emptied.crash();
+            stopped.stop();
+            await(world, () -> !stopped.runs());
+            // At another address, its former self still counts as alive.
+            emptied.move();
+            emptied.restartWith(emptied.disk::erase);
+            world.run(1_000);
+            world.heal();
+        });
+    }
+
+    @Test
     void newcomerWhoseAdmissionIsLostWithTheLeaderJoinsAgain() {
         story(3, world -> {
             Machine leader = world.leader();
