@@ -59,9 +59,12 @@ class BudgetOnTheWireTest {
 
     private TestGateway gateway(String first, String second, String policies) {
         return TestGateway.start(
-                ports -> ports.with(PolicyStates.class, policy -> state)
-                        .with(BudgetCounters.class, new BudgetCounters((consumer, model, spend) -> spent.add(spend))),
+                ports -> ports.with(PolicyStates.class, policy -> state).with(BudgetCounters.class, counters()),
                 DOCUMENT.formatted(first, second, policies));
+    }
+
+    private BudgetCounters counters() {
+        return new BudgetCounters((consumer, model, spend) -> spent.add(spend));
     }
 
     private TestGateway gateway(TestBackend backend, String policies) {
@@ -86,6 +89,14 @@ class BudgetOnTheWireTest {
         try (WireClient client = gateway.client()) {
             return send(client, path, body).answer();
         }
+    }
+
+    /** The client can have the whole response a moment before the reservation is settled. */
+    private WireMessage postAndSettle(TestGateway gateway) {
+        int before = spent.size();
+        WireMessage response = post(gateway, CHAT, ASK);
+        Await.until(() -> "a charge", () -> response.status() != 200 || spent.size() > before);
+        return response;
     }
 
     private void awaitCharged(long amount) {
@@ -216,6 +227,7 @@ class BudgetOnTheWireTest {
 
             awaitCharged(RESERVED);
             assertThat(backend.requests()).hasSize(1);
+            Await.until(() -> "a charge", () -> !spent.isEmpty());
             assertThat(spent).extracting(Spending.Spend::unknown).containsExactly(1L);
         }
     }
@@ -224,8 +236,8 @@ class BudgetOnTheWireTest {
     void aRequestThatOneBudgetDeniesCostsNothingInTheOthers() {
         try (TestBackend backend = backend(200, "", USAGE);
                 TestGateway gateway = gateway(backend, "own, team")) {
-            assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
-            assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
+            assertThat(postAndSettle(gateway).status()).isEqualTo(200);
+            assertThat(postAndSettle(gateway).status()).isEqualTo(200);
             WireMessage denied = post(gateway, CHAT, ASK);
 
             assertThat(denied.status()).isEqualTo(429);
@@ -244,10 +256,10 @@ class BudgetOnTheWireTest {
         List<Thresholds.Use> uses = new CopyOnWriteArrayList<>();
         try (TestBackend backend = backend(200, "", USAGE.replace("50", "98"));
                 TestGateway gateway = TestGateway.start(
-                        ports -> ports.with(Thresholds.class, uses::add),
+                        ports -> ports.with(Thresholds.class, uses::add).with(BudgetCounters.class, counters()),
                         DOCUMENT.formatted(backend.address(), backend.address(), "own")
                                 + "webhooks: [{ name: list }]")) {
-            IntStream.range(0, 10).forEach(i -> post(gateway, CHAT, ASK));
+            IntStream.range(0, 10).forEach(i -> postAndSettle(gateway));
 
             assertThat(uses)
                     .extracting(use -> use.used() + " " + use.exhausted())

@@ -65,7 +65,8 @@ final class QuotaSimulationTest {
                 run.scheduler.after(run.random.nextLong(2 * run.requests * MS), run::crash);
             }
             run.scheduler.runUntil(60_000 * MS);
-            assertThat(run.admitted).isBetween(1L, run.requests);
+            // The crashes can cost all of a small quota.
+            assertThat(run.admitted).isBetween(run.mayBeLost < run.requests ? 1L : 0L, run.requests);
         });
     }
 

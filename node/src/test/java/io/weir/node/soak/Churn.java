@@ -43,6 +43,9 @@ final class Churn implements AutoCloseable {
     private static final int ERROR_GROUPS = 400;
     private static final String KEY = "soak-key-of-consumer-0123456789-";
 
+    /** Its consumer is in all revisions, since a stream ends with its consumer. */
+    private static final String STREAM_KEY = KEY + "streams";
+
     private final TestCa authority = TestCa.root("soak");
     private final SSLContext trust = authority.trusting();
     private final TestBackend backend = TestBackend.playing(Churn::serve);
@@ -199,6 +202,7 @@ final class Churn implements AutoCloseable {
                         .replace("@CERTIFICATE@", Integer.toString(certificate))
                         .replace("@BACKEND@", backend.address())
                         .replace("@N@", Integer.toString(number))
+                + "  - { name: listener, api-keys: [{ sha256: \"%s\" }] }\n".formatted(Hashes.sha256(STREAM_KEY))
                 + consumers;
     }
 
@@ -233,7 +237,7 @@ final class Churn implements AutoCloseable {
         WireClient client = new WireClient(address(cluster.dataPort(number / 2 % LASTING_NODES)));
         boolean socket = number % 2 == 0;
         client.send("GET /" + number + "/stream/" + (socket ? "socket" : "events")
-                + " HTTP/1.1\r\nHost: localhost\r\nX-Api-Key: " + KEY + number + "\r\n"
+                + " HTTP/1.1\r\nHost: localhost\r\nX-Api-Key: " + STREAM_KEY + "\r\n"
                 + (socket
                         ? "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
                         : "")
