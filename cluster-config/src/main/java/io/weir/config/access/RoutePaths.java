@@ -114,8 +114,8 @@ final class RoutePaths {
         return own.isEmpty() || !other.isEmpty() && own.containsAll(other);
     }
 
-    private static boolean isPrefixOf(Match match, Match other) {
-        return match.path().equals(prefix(match) + REST) && prefix(other).startsWith(prefix(match));
+    private static boolean isPrefixOf(Match shorter, Match longer) {
+        return shorter.path().equals(prefix(shorter) + REST) && prefix(longer).startsWith(prefix(shorter));
     }
 
     /** Whether it gets the requests that both match. */
