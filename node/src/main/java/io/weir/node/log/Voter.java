@@ -49,6 +49,9 @@ final class Voter {
     private static final int LEADER_TIMEOUT_SECONDS = 2;
     private static final int REPORT_SECONDS = 3600;
 
+    /** A query that only shows that a majority answers. */
+    private static final String ROLL_CALL = "roll call";
+
     private final LogFile file;
     private final Loop loop;
     private final Effects effects;
@@ -59,6 +62,9 @@ final class Voter {
     private final int tailBytes;
     /** The sessions whose batch this leader has appended and not applied yet. */
     private final Map<Long, Long> underWay = new HashMap<>();
+
+    /** The library's timers wait for up to an hour. The loop has only their keys, so that they keep no closed voter in the heap. */
+    private final Map<Object, Runnable> timers = new HashMap<>();
 
     private LogState state;
     private long applied;
@@ -147,7 +153,15 @@ final class Voter {
     /** From now on nothing that the library does has an effect. */
     void close() {
         closed = true;
+        timers.clear();
         merger.close();
+    }
+
+    /** Static, so that the result does not refer to the voter. */
+    private static Runnable timer(Map<Object, Runnable> timers, Runnable task) {
+        Object key = new Object();
+        timers.put(key, task);
+        return () -> Optional.ofNullable(timers.remove(key)).ifPresent(Runnable::run);
     }
 
     private void later(Runnable task) {
@@ -300,6 +314,12 @@ final class Voter {
                 });
     }
 
+    /** Completes with whether a majority has answered. */
+    CompletableFuture<Boolean> callRoll() {
+        return node.query(ROLL_CALL, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
+                .handle((result, failure) -> failure == null && !closed);
+    }
+
     /** Completes with whether it has succeeded. */
     CompletableFuture<Boolean> take(VoterPlan.Step step, Group from) {
         CompletableFuture<?> done =
@@ -308,7 +328,8 @@ final class Voter {
                     case PROMOTE ->
                         node.changeMembership(
                                 step.node(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER, from.index());
-                    case REMOVE -> node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
+                    case REMOVE, RETIRE ->
+                        node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
                     case HAND_OVER -> node.transferLeadership(step.node());
                 };
         return done.handle((result, failure) -> failure == null);
@@ -336,7 +357,9 @@ final class Voter {
             boolean atOnce = !timerStarted
                     && file.group().voters().equals(List.of(file.identity().self()));
             timerStarted = true;
-            loop.schedule(unlessClosed(task), atOnce ? 0 : unit.toMillis(delay));
+            if (!closed) {
+                loop.schedule(timer(timers, unlessClosed(task)), atOnce ? 0 : unit.toMillis(delay));
+            }
         }
 
         @Override
@@ -360,6 +383,9 @@ final class Voter {
 
         @Override
         public @Nullable Object runOperation(long index, Object operation) {
+            if (ROLL_CALL.equals(operation)) {
+                return operation;
+            }
             if (operation instanceof Frame.Read read) {
                 return state.read(read);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -335,6 +336,27 @@ class LogStoriesTest {
     }
 
     @Test
+    void voterThatHasFailedLeavesTheHeap() {
+        story(3, world -> {
+            Machine full = world.followers().get(0);
+            WeakReference<Tables> former =
+                    new WeakReference<>(full.server().tables().orElseThrow());
+            full.disk.full = true;
+            assertThat(writes(world, world.leader())).isTrue();
+            await(world, () -> !full.status().failure().isEmpty());
+            full.disk.full = false;
+            await(world, () -> full.status().failure().isEmpty());
+            world.run(5_000);
+            // The node's client turns to the tables of the new voter with the next change.
+            assertThat(writes(world, full)).isTrue();
+            assertThat(catchesUp(world, full)).isTrue();
+
+            System.gc();
+            assertThat(former.get()).isNull();
+        });
+    }
+
+    @Test
     void fullDiskOfTheLeaderStopsNoChanges() {
         story(3, world -> {
             Machine full = world.leader();
@@ -344,6 +366,22 @@ class LogStoriesTest {
             assertThat(catchesUp(world, full)).isTrue();
             world.heal();
             assertThat(full.status().failure()).isEmpty();
+        });
+    }
+
+    @Test
+    void stoppedVoterKeepsItsPlaceIfAnotherHasJustLostItsDisk() {
+        story(3, world -> {
+            Machine emptied = world.followers().get(0);
+            Machine stopped = world.followers().get(1);
+            emptied.crash();
+            stopped.stop();
+            await(world, () -> !stopped.runs());
+            // At another address, its former self still counts as alive.
+            emptied.move();
+            emptied.restartWith(emptied.disk::erase);
+            world.run(1_000);
+            world.heal();
         });
     }
 
