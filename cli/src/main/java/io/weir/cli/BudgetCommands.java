@@ -45,11 +45,9 @@ final class BudgetCommands {
     private static int spend(Invocation call) {
         String target = call.withQuery("/v1/spend", "by", "consumer", "prefix", "model", "from", "to", "top");
         if (call.format().equals("csv")) {
-            call.terminal()
-                    .printLines(call.api()
-                            .send("GET", Api.query(target, "format", "csv"), Map.of(), "")
-                            .body());
-            return 0;
+            Api.Response csv = call.api().send("GET", Api.query(target, "format", "csv"), Map.of(), "");
+            call.terminal().printLines(csv.body());
+            return call.warn(TrafficCommands.gaps(csv));
         }
         JsonNode report = call.api().get(target);
         return call.show(report, () -> {

@@ -287,7 +287,7 @@ final class TrafficCommands {
     }
 
     /** The fields {@code missing} and {@code unknown} of a response that has them in headers. */
-    private static JsonNode gaps(Api.Response response) {
+    static JsonNode gaps(Api.Response response) {
         ObjectNode gaps = Json.object();
         response.header("Weir-Missing")
                 .ifPresent(nodes -> gaps.putArray("missing").add(nodes));

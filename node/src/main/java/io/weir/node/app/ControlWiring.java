@@ -20,6 +20,7 @@ import io.weir.node.backup.ClusterBackup;
 import io.weir.node.cache.CacheWiring;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
+import io.weir.node.cluster.AbsentNodes;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ConditionalEntries;
@@ -82,6 +83,7 @@ import io.weir.policy.api.Caches;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -175,7 +177,7 @@ final class ControlWiring {
                 Optional.of(new DailyUsage(log, InstantSource.system())),
                 consumerKeys);
         usage.start();
-        membership.onRemoved(usage::onLost);
+        AbsentNodes.get(system).onLost((name, id) -> usage.onLost(name, id, Instant.now()));
         telemetry.observe(usage::forLoop);
         telemetry.observe(() -> rolloutCounters);
         telemetry.onClose(usage::close);
@@ -201,7 +203,7 @@ final class ControlWiring {
                 new OutboundCalls(),
                 new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
                 InstantSource.system());
-        ClusterSpending spending = new ClusterSpending(system, consumerKeys, InstantSource.system());
+        ClusterSpending spending = new ClusterSpending(system, calls, consumerKeys, InstantSource.system());
         SharedTokens backendTokens = new SharedTokens(
                 onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
                 sealing,

@@ -47,6 +47,7 @@ public final class ClusterCalls implements NodeCalls {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private final ActorSystem<?> system;
+    private final AbsentNodes absent;
     private final Map<String, Function<byte[], CompletionStage<byte[]>>> handlers = new ConcurrentHashMap<>();
     private final Cache<Long, byte[]> unfinished = Caffeine.newBuilder()
             .expireAfterAccess(Duration.ofSeconds(20))
@@ -56,6 +57,7 @@ public final class ClusterCalls implements NodeCalls {
 
     private ClusterCalls(ActorSystem<?> system) {
         this.system = system;
+        absent = AbsentNodes.get(system);
     }
 
     /** Call before the node joins. */
@@ -136,6 +138,11 @@ public final class ClusterCalls implements NodeCalls {
     @Override
     public boolean isCore() {
         return Members.of(system).isCore();
+    }
+
+    @Override
+    public List<String> absent() {
+        return absent.names();
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -19,16 +18,15 @@ public final class ClusterMembers implements ClusterView {
 
     private final ActorSystem<?> system;
     private final CutOffNodes cutOff;
+    private final AbsentNodes absent;
 
     /** Kept up to date by {@link MembersLog}. */
     public final LostNodes lost = new LostNodes();
 
-    /** Gets each member that is removed without having left, core or edge. */
-    public volatile BiConsumer<String, Instant> onRemoved = (name, time) -> {};
-
     public ClusterMembers(ActorSystem<?> system) {
         this.system = system;
         this.cutOff = CutOffNodes.get(system);
+        this.absent = AbsentNodes.get(system);
     }
 
     @Override
@@ -72,7 +70,8 @@ public final class ClusterMembers implements ClusterView {
     @Override
     public boolean forget(String name) {
         boolean wasLost = lost.forget(name);
-        return cutOff.forget(name) || wasLost;
+        boolean wasAbsent = absent.forget(name);
+        return cutOff.forget(name) || wasLost || wasAbsent;
     }
 
     @Override
@@ -109,17 +108,10 @@ public final class ClusterMembers implements ClusterView {
         private final Consumer<String> warn;
         private Map<String, ClusterView.Node> known = Map.of();
         private boolean isolated;
-        private final BiConsumer<String, Instant> onRemoved;
 
         /** @param self this node's name */
         public MembersLog(
-                String self,
-                ClusterView cluster,
-                LostNodes lost,
-                Consumer<String> info,
-                Consumer<String> warn,
-                BiConsumer<String, Instant> onRemoved) {
-            this.onRemoved = onRemoved;
+                String self, ClusterView cluster, LostNodes lost, Consumer<String> info, Consumer<String> warn) {
             this.self = self;
             this.lost = lost;
             this.cluster = cluster;
@@ -169,7 +161,7 @@ public final class ClusterMembers implements ClusterView {
                 info.accept(describe(member) + " has left the cluster");
             } else {
                 warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");
-                onRemoved.accept(member.name(), Instant.now());
+
                 lost.add(member.name(), member.core(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
             }
         }

@@ -104,21 +104,24 @@ public final class CursorPull<C> {
     }
 
     /**
-     * Pulls from all nodes now, and completes with those for which that failed. An edge node keeps no copies, so it lacks all
+     * Pulls from all nodes now, and completes with those for which that failed, or which are absent. An edge node keeps no copies, so it lacks all
      * others. Never fails.
      *
      * @param sync first make each node save, and pull from this one
      */
     public CompletionStage<List<String>> pullAll(boolean sync) {
         CompletionStage<?> saved = sync ? store.save() : done();
-        return calls.gather(node -> {
+        return calls.survey(node -> {
                     if (node.equals(calls.self())) {
                         return bounded(saved);
                     } else if (!calls.isCore()) {
                         return CompletableFuture.failedFuture(new IllegalStateException("this is an edge node"));
                     }
                     return bounded(saved.thenCompose(any -> sync ? sync(node) : done())
-                            .thenCompose(any -> peer(node).pull()));
+                            .thenCompose(any -> peer(node).pull())
+                            .thenCompose(any -> peer(node).unfinished
+                                    ? CompletableFuture.failedFuture(new IOException(node + " has further changes"))
+                                    : done()));
                 })
                 .thenApply(NodeCalls.Replies::missing);
     }

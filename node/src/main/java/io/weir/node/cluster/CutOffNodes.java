@@ -32,7 +32,7 @@ public final class CutOffNodes implements Extension {
     private static final Duration PROBE_BOUND = Duration.ofMillis(800);
 
     /** Edge nodes often vanish with their machines, and no operator confirms that. */
-    private static final Duration EDGE_LISTED = Duration.ofMinutes(10);
+    static final Duration EDGE_LISTED = Duration.ofMinutes(10);
 
     /** The entry of a removed edge node has reached all nodes by then. */
     private static final Duration EDGE_NOTED = Duration.ofSeconds(10);

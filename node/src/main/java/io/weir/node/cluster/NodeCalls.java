@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -64,6 +66,11 @@ public interface NodeCalls {
         };
     }
 
+    /** The nodes that were removed while they ran, and have not returned. Reports lack what they have counted since. */
+    default List<String> absent() {
+        return List.of();
+    }
+
     /** Adds the nodes that were removed as unreachable and may still be serving. */
     default CompletionStage<List<String>> withCutOff(List<String> missing) {
         return CompletableFuture.completedFuture(missing);
@@ -78,6 +85,25 @@ public interface NodeCalls {
     /** Calls all {@link #members}. Never fails. */
     default <Q, R> CompletionStage<Replies<R>> callAll(Topic<Q, R> topic, Q request, Duration timeout) {
         return gather(node -> call(node, topic, request, timeout));
+    }
+
+    /** As {@link #callAll}, for a report of what nodes have counted: those that are {@link #absent} are missing too. */
+    default <Q, R> CompletionStage<Replies<R>> survey(Topic<Q, R> topic, Q request, Duration timeout) {
+        return survey(node -> call(node, topic, request, timeout));
+    }
+
+    default <R> CompletionStage<Replies<R>> survey(Function<String, CompletionStage<R>> call) {
+        // Before and after the members are read, because a node may return or be removed in between.
+        Set<String> expected = new TreeSet<>(absent());
+        List<String> members = members();
+        expected.addAll(absent());
+        expected.addAll(members);
+        return gather(members, call)
+                .thenApply(replies -> new Replies<>(
+                        replies.byNode(),
+                        expected.stream()
+                                .filter(node -> !replies.byNode().containsKey(node))
+                                .toList()));
     }
 
     /** Collects one result for each of the {@link #members}. Never fails. */

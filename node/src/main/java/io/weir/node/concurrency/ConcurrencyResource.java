@@ -75,7 +75,7 @@ public final class ConcurrencyResource implements AdminExtension {
     private CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         GatewayConfig document = ConfigProblems.requireLive(config).document();
-        return calls.callAll(COUNTS, "", TIMEOUT)
+        return calls.survey(COUNTS, "", TIMEOUT)
                 .thenCompose(replies -> AdminResponses.ok(new ConcurrencyReport(
                         limits(document, List.copyOf(replies.byNode().values())), replies.missing())));
     }

@@ -88,7 +88,7 @@ final class WhatIf {
     WhatIfReport replay(Snapshot live, GatewayConfig candidate, Function<Snapshot, DryRunner> runners) {
         DryRunner before = runners.apply(live);
         DryRunner after = runners.apply(compiler.apply(candidate));
-        NodeCalls.Replies<Samples> replies = calls.callAll(RECENT, RecentRequests.CAPACITY, Duration.ofSeconds(15))
+        NodeCalls.Replies<Samples> replies = calls.survey(RECENT, RecentRequests.CAPACITY, Duration.ofSeconds(15))
                 .toCompletableFuture()
                 .join();
         List<Sample> samples = newest(

@@ -4,6 +4,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Role;
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.AbsentNodes;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.CutOffNodes;
@@ -198,6 +199,7 @@ final class Joining {
         log.onChange(status -> {
             if (status.votes() && !voted.getAndSet(true)) {
                 CutOffNodes.get(system).replaced(log.candidacy().succeeds());
+                AbsentNodes.get(system).replaced(log.candidacy().succeeds());
             }
         });
     }

@@ -36,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -119,13 +118,8 @@ public final class Membership {
         EndedProcesses.watch(system);
         StalledConnections.watch(system);
         boundTransportShutdown(system);
-        MembersLog log = new MembersLog(
-                settings.name(),
-                membership.members,
-                membership.members.lost,
-                LOG::info,
-                LOG::warn,
-                (name, time) -> membership.members.onRemoved.accept(name, time));
+        MembersLog log =
+                new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
         // At once: a member whose process has ended is unreachable for less than a second before it is removed.
         Members.onChange(system, log::update);
         return membership;
@@ -179,10 +173,6 @@ public final class Membership {
                                 ? Map.of("pekko.cluster.distributed-data.durable.keys", List.of())
                                 : Map.of()))
                 .withFallback(pekko);
-    }
-
-    public void onRemoved(BiConsumer<String, Instant> listener) {
-        members.onRemoved = listener;
     }
 
     /**

@@ -183,7 +183,7 @@ public final class ClusterRollouts {
     public CompletionStage<RolloutsReport> report() {
         List<Rollout> all = Parts.rolloutsOf(config.live().configuration().text());
         CompletionStage<NodeCalls.Replies<Reply>> counted = all.stream().anyMatch(Rollout::runs)
-                ? calls.callAll(COUNTS, 0, TIMEOUT)
+                ? calls.survey(COUNTS, 0, TIMEOUT)
                 : CompletableFuture.completedFuture(new NodeCalls.Replies<>(Map.of(), List.of()));
         return counted.thenApply(replies -> new RolloutsReport(
                 all.stream()

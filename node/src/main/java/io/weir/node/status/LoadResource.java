@@ -40,7 +40,7 @@ public final class LoadResource implements AdminExtension {
         calls.serve(LOAD, request -> CompletableFuture.supplyAsync(() -> read(ports.node()), blocking));
         routes.add("GET", "/v1/cluster/load", AdminRole.VIEWER, "version, uptime and load of each node", call -> {
             call.allowQuery();
-            return calls.callAll(LOAD, 0, TIMEOUT)
+            return calls.survey(LOAD, 0, TIMEOUT)
                     .thenApply(replies -> AdminResponses.json(
                             200, new LoadReport(List.copyOf(replies.byNode().values()), replies.missing())));
         });

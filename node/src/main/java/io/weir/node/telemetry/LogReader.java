@@ -73,7 +73,7 @@ public record LogReader(String node, RecentRequests recent) {
     public static CompletionStage<Failures> failures(NodeCalls calls, String consumer, int limit) {
         Set<Integer> statuses = IntStream.range(400, 600).boxed().collect(Collectors.toSet());
         Query query = new Query(new Conditions("", consumer, "", "", "", statuses, -1), null, limit);
-        return calls.callAll(TOPIC, query, Duration.ofSeconds(3))
+        return calls.survey(TOPIC, query, Duration.ofSeconds(3))
                 .thenApply(replies -> new Failures(
                         replies.byNode().values().stream()
                                 .flatMap(reply -> reply.lines.stream())

@@ -2,7 +2,10 @@ package io.weir.node.usage;
 
 import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Release;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -14,6 +17,7 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.Money;
 import io.weir.protocol.admin.SpendReport;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +45,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * stored until something is spent. Thread-safe, never blocks.
  */
 public final class ClusterSpending implements Spending, SpendReports {
+    private static final NodeCalls.Topic<Boolean, Boolean> FLUSH =
+            new NodeCalls.Topic<>("spend-flush", Boolean.class, Boolean.class);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final long DAY_SECONDS = Step.DAY.seconds;
 
@@ -57,13 +64,15 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     private static final int COST = 4;
 
+    private final ActorSystem<?> system;
+    private final NodeCalls calls;
     private final ClusterLog log;
     private final ConsumerKeys keys;
     private final InstantSource clock;
     private final OnDemandTask timer;
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
     private Map<Place, long[]> pending = new HashMap<>();
-    private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
     private final Set<String> models = new HashSet<>();
     private long sweptDay;
 
@@ -71,11 +80,14 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     private record Place(String table, String key) {}
 
-    public ClusterSpending(ActorSystem<?> system, ConsumerKeys keys, InstantSource clock) {
+    public ClusterSpending(ActorSystem<?> system, NodeCalls calls, ConsumerKeys keys, InstantSource clock) {
+        this.system = system;
+        this.calls = calls;
         this.keys = keys;
         this.clock = clock;
         log = ClusterLog.get(system);
         timer = Periodic.onDemand(system, "spending", INTERVAL, this::flush);
+        calls.serve(FLUSH, any -> flushed());
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-spending", () -> flushed()
                         .thenApply(done -> Done.getInstance())
@@ -136,11 +148,12 @@ public final class ClusterSpending implements Spending, SpendReports {
         return !pending.isEmpty() || !written.isDone();
     }
 
-    private CompletableFuture<?> flushed() {
+    /** Completes with whether the log has all that was added before this call. */
+    private CompletableFuture<Boolean> flushed() {
         return lastWrite().thenCompose(done -> lastWrite());
     }
 
-    private synchronized CompletableFuture<?> lastWrite() {
+    private synchronized CompletableFuture<Boolean> lastWrite() {
         flush();
         return written;
     }
@@ -176,9 +189,26 @@ public final class ClusterSpending implements Spending, SpendReports {
                     if (failure != null) {
                         batch.forEach(this::count);
                     }
-                    return done;
+                    return failure == null;
                 })
                 .toCompletableFuture();
+    }
+
+    @Override
+    public CompletionStage<SpendReport> completeReport(Query query) {
+        // Nodes of 0.4.0 cannot be asked to write. Beside them, the report is about a second behind.
+        boolean asks = Members.of(system).allAtLeast(Release.V0_5_0);
+        return calls.survey(node -> (asks ? calls.call(node, FLUSH, true, FLUSH_TIMEOUT) : isReachable(node))
+                        .thenCompose(written -> written
+                                ? CompletableFuture.completedFuture(true)
+                                : CompletableFuture.failedFuture(new IOException(node + " has unwritten counts"))))
+                .thenCompose(replies -> calls.withCutOff(replies.missing()))
+                .thenCompose(missing -> report(query).thenApply(report -> report.withMissing(missing)));
+    }
+
+    private CompletionStage<Boolean> isReachable(String name) {
+        return CompletableFuture.completedFuture(
+                calls.nodes().stream().anyMatch(node -> node.name().equals(name) && node.reachable()));
     }
 
     @Override
@@ -222,7 +252,8 @@ public final class ClusterSpending implements Spending, SpendReports {
                                 group.getKey().get(1),
                                 group.getValue()))
                         .toList(),
-                Math.max(0, groups.size() - query.top())));
+                Math.max(0, groups.size() - query.top()),
+                List.of()));
     }
 
     @Override

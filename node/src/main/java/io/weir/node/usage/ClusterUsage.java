@@ -289,7 +289,7 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Completes when the daily counts have all requests that have ended, with the nodes that have not confirmed it. */
     private CompletionStage<List<String>> flushAll() {
-        return calls.callAll(FLUSH, true, WRITE_DAILY)
+        return calls.survey(FLUSH, true, WRITE_DAILY)
                 .thenApply(replies -> Stream.concat(
                                 replies.missing().stream(),
                                 replies.byNode().keySet().stream()
@@ -469,9 +469,9 @@ public final class ClusterUsage implements AutoCloseable {
         return CompletableFuture.runAsync(() -> crashes.addAll(all), disk.executor());
     }
 
-    /** A member has been removed without leaving. */
-    public void onLost(String node, Instant time) {
-        crashes.onLost(node, time);
+    /** The member with this id has been removed without leaving. */
+    public void onLost(String node, String id, Instant time) {
+        crashes.onLost(node, id, time);
     }
 
     private CompletionStage<UsageReport> reportHere(Query query) {
@@ -563,7 +563,7 @@ public final class ClusterUsage implements AutoCloseable {
 
     private CompletionStage<UsageReport> live(Selection selection, Duration length, boolean own) {
         Instant from = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-        return calls.callAll(LIVE, new Tap(length.toMillis(), own), length.plusSeconds(2))
+        return calls.survey(LIVE, new Tap(length.toMillis(), own), length.plusSeconds(2))
                 .thenCompose(replies -> reports.call(() -> {
                     UsageGroups groups = new UsageGroups(withKeys(selection));
                     for (byte[] table : replies.byNode().values()) {

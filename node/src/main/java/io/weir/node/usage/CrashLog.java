@@ -16,19 +16,33 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The crashes that this node has seen, of others and of itself. Each may have lost the last seconds of a node's counts. Thread-safe. */
+/**
+ * The crashes that this node has seen, of others and of itself. Each may have lost the last seconds of a node's counts.
+ *
+ * <p>A node that is cut off looks like one whose machine has failed. So each removal is stored as a crash, but is not reported while the
+ * node is {@link NodeCalls#absent}, and is deleted if the same process returns. Thread-safe.
+ */
 final class CrashLog {
     private static final Logger LOG = LoggerFactory.getLogger(CrashLog.class);
     private static final NodeCalls.Topic<Integer, Crash[]> CRASHES =
             new NodeCalls.Topic<>("usage-crashes", Integer.class, Crash[].class);
+    /** The request is the id of a member. The reply is whether the process that is called has been that member. */
+    private static final NodeCalls.Topic<String, Boolean> SURVIVED =
+            new NodeCalls.Topic<>("usage-survived", String.class, Boolean.class);
+
+    private static final Duration SURVIVED_TIMEOUT = Duration.ofSeconds(1);
     private static final int MAX = 2_000;
 
     /** The file {@code counting} is renewed this often while there is traffic, and a lost member is removed within this time. */
@@ -43,6 +57,13 @@ final class CrashLog {
     private final Worker disk;
     private final InstantSource clock;
     private final List<Crash> crashes = new CopyOnWriteArrayList<>();
+
+    /** The crashes of nodes that may only have been cut off, by the id of the member. */
+    private final Map<String, Crash> doubtful = new ConcurrentHashMap<>();
+
+    /** This process has a new id each time it joins again. */
+    private final Set<String> ownIds = ConcurrentHashMap.newKeySet();
+
     private Instant marked = Instant.EPOCH;
     private boolean closed;
 
@@ -63,7 +84,9 @@ final class CrashLog {
             add(crash(calls.self(), Instant.parse(last), Instant.parse(last).plus(PRECISION)));
             Files.delete(counting);
         }
-        calls.serve(CRASHES, any -> CompletableFuture.completedFuture(crashes.toArray(Crash[]::new)));
+        calls.serve(CRASHES, any -> established());
+        calls.serve(SURVIVED, id -> CompletableFuture.completedFuture(ownIds.contains(id)));
+        calls.onChange(this::onMembers);
     }
 
     private static String read(Path file) throws IOException {
@@ -91,8 +114,57 @@ final class CrashLog {
         }
     }
 
-    void onLost(String node, Instant time) {
-        disk.executor().execute(() -> add(crash(node, time.minus(PRECISION), time)));
+    void onLost(String node, String id, Instant time) {
+        Crash crash = crash(node, time.minus(PRECISION), time);
+        disk.call(() -> {
+            doubtful.put(id, crash);
+            add(crash);
+            doubtful.values().retainAll(crashes);
+            return askReturned();
+        });
+    }
+
+    private void onMembers() {
+        calls.nodes().stream().filter(node -> node.name().equals(calls.self())).forEach(self -> ownIds.add(self.id()));
+        askReturned();
+    }
+
+    /** Never fails. A node that does not reply is asked again at the next change or report. */
+    private CompletionStage<?> askReturned() {
+        return CompletableFuture.allOf(doubtful.entrySet().stream()
+                .filter(lost -> calls.members().contains(lost.getValue().node()))
+                .map(lost -> ask(lost.getKey(), lost.getValue()).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletionStage<?> ask(String id, Crash crash) {
+        // An edge node keeps its id.
+        CompletionStage<Boolean> survived =
+                calls.nodes().stream().anyMatch(node -> node.id().equals(id))
+                        ? CompletableFuture.completedFuture(true)
+                        : calls.call(crash.node(), SURVIVED, id, SURVIVED_TIMEOUT);
+        return survived.thenAcceptAsync(yes -> conclude(id, crash, yes), disk.executor())
+                .exceptionally(failure -> null);
+    }
+
+    private synchronized void conclude(String id, Crash crash, boolean survived) {
+        if (doubtful.remove(id, crash) && survived && crashes.remove(crash)) {
+            store();
+        }
+    }
+
+    private CompletionStage<Crash[]> established() {
+        List<String> absent = calls.absent();
+        // On the thread of the disk, so that all removals up to now are included.
+        return disk.call(this::askReturned)
+                .thenCompose(asked -> asked)
+                .thenCompose(asked -> disk.call(() -> {
+                    Set<String> away = new HashSet<>(absent);
+                    away.addAll(calls.absent());
+                    return crashes.stream()
+                            .filter(crash -> !away.contains(crash.node()) || !doubtful.containsValue(crash))
+                            .toArray(Crash[]::new);
+                }));
     }
 
     private void add(Crash crash) {
@@ -109,12 +181,16 @@ final class CrashLog {
         if (!added.isEmpty()) {
             crashes.addAll(added);
             crashes.subList(0, Math.max(0, crashes.size() - MAX)).clear();
-            write(
-                    log,
-                    crashes.stream()
-                            .map(one -> one.node() + " " + one.from() + " " + one.to() + "\n")
-                            .collect(Collectors.joining()));
+            store();
         }
+    }
+
+    private void store() {
+        write(
+                log,
+                crashes.stream()
+                        .map(one -> one.node() + " " + one.from() + " " + one.to() + "\n")
+                        .collect(Collectors.joining()));
     }
 
     private synchronized void write(Path file, String text) {

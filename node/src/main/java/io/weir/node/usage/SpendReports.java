@@ -24,6 +24,11 @@ public interface SpendReports {
 
     CompletionStage<SpendReport> report(Query query);
 
+    /** As {@link #report}, after all nodes have written their counts. It names those that have not. */
+    default CompletionStage<SpendReport> completeReport(Query query) {
+        return report(query);
+    }
+
     /** The sum of the minutes since then, for one consumer, one model, or with neither for all. At most a day. */
     CompletionStage<SpendReport.Row> since(Instant start, String consumer, String model);
 }

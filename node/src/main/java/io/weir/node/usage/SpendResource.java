@@ -56,7 +56,7 @@ public final class SpendResource implements AdminExtension {
         if (!format.matches("json|csv")) {
             throw AdminException.invalidValue("format", format, "json or csv");
         }
-        return reports.report(new SpendReports.Query(
+        return reports.completeReport(new SpendReports.Query(
                         from,
                         to.isAfter(today) ? today.plusDays(1) : to,
                         by.contains("consumer"),
@@ -67,7 +67,8 @@ public final class SpendResource implements AdminExtension {
                         call.number("top", 1, Integer.MAX_VALUE, Integer.MAX_VALUE)))
                 .thenApply(report -> format.equals("json")
                         ? AdminResponses.json(200, report)
-                        : AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv(report)));
+                        : UsageResource.withMissing(
+                                AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv(report)), report.missing()));
     }
 
     private static String csv(SpendReport report) {

@@ -279,9 +279,11 @@ public final class UsageResource implements AdminExtension {
                             .map(crash -> crash.node() + " " + crash.from() + "/" + crash.to())
                             .collect(Collectors.joining(", "))));
         }
-        return report.missing().isEmpty()
-                ? response
-                : response.addHeader(AdminResponses.header("Weir-Missing", String.join(", ", report.missing())));
+        return withMissing(response, report.missing());
+    }
+
+    static HttpResponse withMissing(HttpResponse csv, List<String> nodes) {
+        return nodes.isEmpty() ? csv : csv.addHeader(AdminResponses.header("Weir-Missing", String.join(", ", nodes)));
     }
 
     private static Stream<String> cells(Figures figures) {

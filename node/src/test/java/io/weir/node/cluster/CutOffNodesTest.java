@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class CutOffNodesTest {
     @Test
     void aRemovedNodeIsMissingUntilItsProcessHasEnded(@TempDir Path directory) throws Exception {
-        try (InProcessCluster cluster = InProcessCluster.of(3, directory, CutOffNodes::get)) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory, system -> {
+            CutOffNodes.get(system);
+            AbsentNodes.get(system);
+        })) {
             assertThat(names(cluster, 0)).isEmpty();
             Address silent = cluster.silence(2);
             int port = (Integer) silent.port().get();
@@ -38,6 +41,16 @@ final class CutOffNodesTest {
             }
             assertThat(names(cluster, 0)).isEmpty();
             assertThat(names(cluster, 1)).isEmpty();
+
+            // Reports still lack its counts, also those of a node that has not seen it go.
+            AbsentNodes late = AbsentNodes.get(cluster.grow());
+            Await.until(
+                    () -> "the new node knows of " + name, () -> late.names().equals(List.of(name)));
+            assertThat(AbsentNodes.get(cluster.system(0)).names()).containsExactly(name);
+            assertThat(late.forget(name)).isTrue();
+            Await.until(
+                    () -> "all forget it",
+                    () -> AbsentNodes.get(cluster.system(0)).names().isEmpty());
         }
     }
 

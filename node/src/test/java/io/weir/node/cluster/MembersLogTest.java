@@ -32,12 +32,7 @@ final class MembersLogTest {
         }
     };
     private final MembersLog log = new MembersLog(
-            "gateway-1",
-            cluster,
-            lost,
-            line -> lines.add("INFO " + line),
-            line -> lines.add("WARN " + line),
-            (name, time) -> {});
+            "gateway-1", cluster, lost, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
         return new ClusterView.Node(name, address, status, reachable, self, false, true, "");

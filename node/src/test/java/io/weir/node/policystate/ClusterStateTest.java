@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.weir.config.model.Policy;
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.limits.ClusterLimits;
@@ -155,8 +156,9 @@ class ClusterStateTest {
     @Test
     void spendingOfAllNodesIsSummedByConsumerModelAndMinute() {
         Instant start = now;
-        List<ClusterSpending> all = IntStream.range(0, 2)
-                .mapToObj(node -> new ClusterSpending(cluster.system(node), ConsumerKeys.NONE, () -> start))
+        List<ClusterSpending> all = IntStream.range(0, 3)
+                .mapToObj(cluster::system)
+                .map(system -> new ClusterSpending(system, ClusterCalls.start(system), ConsumerKeys.NONE, () -> start))
                 .toList();
         all.get(0).add("acme", "large", new Spending.Spend(1, 10, 4, 5, 1_500_000, 0));
         all.get(1).add("acme", "small", new Spending.Spend(1, 1, 0, 1, 7, 1));
@@ -165,10 +167,10 @@ class ClusterStateTest {
         SpendReports.Query byModel =
                 new SpendReports.Query(day, day.plusDays(1), false, true, Optional.empty(), Optional.empty(), "", 1);
 
-        Await.until(
-                () -> "three requests",
-                () -> result(all.get(0).report(byModel)).total().requests() == 3);
+        SpendReport complete = result(all.get(0).completeReport(byModel));
 
+        assertThat(complete.missing()).isEmpty();
+        assertThat(complete.total().requests()).isEqualTo(3);
         assertThat(result(all.get(0).report(byModel)).rows())
                 .containsExactly(new SpendReport.Row("", "large", 2, 12, 4, 7, "1.75", 0));
         assertThat(result(all.get(0).since(start.minusSeconds(86_400), "acme", ""))

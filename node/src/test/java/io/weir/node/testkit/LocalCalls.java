@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,18 +25,21 @@ public final class LocalCalls implements NodeCalls {
 
     private final String name;
     private final Map<String, LocalCalls> nodes;
+    private final Set<String> absent;
     private final Map<String, Function<Object, CompletionStage<?>>> handlers = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<String> called = new CopyOnWriteArrayList<>();
-    private final String id = UUID.randomUUID().toString();
+    private volatile String id = UUID.randomUUID().toString();
     private volatile boolean reachable = true;
 
     /** The first node of a cluster. */
     public LocalCalls(String name) {
-        this(name, new ConcurrentSkipListMap<>());
+        this(name, new ConcurrentSkipListMap<>(), ConcurrentHashMap.newKeySet());
     }
 
-    private LocalCalls(String name, Map<String, LocalCalls> nodes) {
+    private LocalCalls(String name, Map<String, LocalCalls> nodes, Set<String> absent) {
+        this.absent = absent;
+        absent.remove(name);
         this.name = name;
         this.nodes = nodes;
         nodes.put(name, this);
@@ -44,7 +48,7 @@ public final class LocalCalls implements NodeCalls {
 
     /** Adds a node, or replaces the one of that name. Names that start with {@code edge} make edge nodes. */
     public LocalCalls join(String other) {
-        return new LocalCalls(other, nodes);
+        return new LocalCalls(other, nodes, absent);
     }
 
     public void reachable(boolean now) {
@@ -56,6 +60,31 @@ public final class LocalCalls implements NodeCalls {
         reachable = false;
         nodes.remove(name, this);
         announce();
+    }
+
+    /** The others remove this node while it runs. Returns the id that it had. */
+    public String cutOff() {
+        absent.add(name);
+        remove();
+        return id;
+    }
+
+    /** The same process returns. Only a core node gets a new id. */
+    public void rejoin() {
+        id = isCore() ? UUID.randomUUID().toString() : id;
+        nodes.put(name, this);
+        absent.remove(name);
+        reachable(true);
+    }
+
+    /** As the operator does with a node that is gone. */
+    public void forget(String other) {
+        absent.remove(other);
+    }
+
+    @Override
+    public List<String> absent() {
+        return List.copyOf(absent);
     }
 
     private void announce() {

@@ -68,6 +68,54 @@ class ClusterUsageTest {
                 .join();
     }
 
+    private UsageReport withCrashes(Node node) {
+        return node.usage
+                .reportWithCrashes(
+                        new Query(START, now.plusSeconds(3600), Selection.of(Map.of()), Optional.empty(), false))
+                .toCompletableFuture()
+                .join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "edge-1"})
+    void aNodeThatWasOnlyCutOffIsMissingAndNeverListedAsCrashed(String name) throws IOException {
+        Node witness = start("a");
+        Node cutOff = start(name);
+        witness.usage.onLost(name, cutOff.calls.cutOff(), now);
+        cutOff.loop.accept(request("r", "", 200, 1));
+
+        assertThat(withCrashes(witness).missing()).containsExactly(name);
+        assertThat(withCrashes(witness).crashes()).isEmpty();
+
+        cutOff.calls.rejoin();
+        UsageReport after = withCrashes(witness);
+        assertThat(after.total().requests()).isEqualTo(1);
+        assertThat(after.missing()).isEmpty();
+        assertThat(after.crashes()).isEmpty();
+
+        cutOff.calls.remove();
+        witness.usage.close();
+        assertThat(withCrashes(start("a")).crashes()).as("after a restart").isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSilentNodeHasCrashedIfAnotherProcessOrNoneReturns(boolean returns) throws IOException {
+        Node witness = start("a");
+        witness.usage.onLost("b", start("b").calls.cutOff(), now);
+
+        if (returns) {
+            start("b");
+        } else {
+            witness.calls.forget("b");
+        }
+
+        assertThat(withCrashes(witness).missing()).isEmpty();
+        assertThat(withCrashes(witness).crashes())
+                .extracting(crash -> crash.node())
+                .containsExactly("b");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void everyNodeCountsEachRequestOnceThroughCrashesAndCompaction(int seed) throws IOException {

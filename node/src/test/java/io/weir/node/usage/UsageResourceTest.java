@@ -139,9 +139,9 @@ class UsageResourceTest {
 
     @Test
     void aReportNamesTheCrashesOfItsPeriodOnce(@TempDir Path folder) throws Exception {
-        usage.onLost("edge-7", now);
-        usage.onLost("edge-7", now.plusSeconds(1));
-        usage.onLost("node-2", now.minusSeconds(7200));
+        usage.onLost("edge-7", "first", now);
+        usage.onLost("edge-7", "second", now.plusSeconds(1));
+        usage.onLost("node-2", "third", now.minusSeconds(7200));
         usage.handOver().toCompletableFuture().join();
         assertThat(admin.get(HOUR + "&format=csv").headers().firstValue("Weir-Crashes"))
                 .contains("edge-7 2026-12-01T11:29:00Z/2026-12-01T11:30:01Z");

@@ -7,8 +7,13 @@ import java.util.List;
  *
  * @param rows the most expensive first
  * @param moreRows how many were left out
+ * @param missing the nodes whose latest requests may be missing
  */
-public record SpendReport(String from, String to, Row total, List<Row> rows, int moreRows) {
+public record SpendReport(String from, String to, Row total, List<Row> rows, int moreRows, List<String> missing) {
+    public SpendReport withMissing(List<String> nodes) {
+        return new SpendReport(from, to, total, rows, moreRows, nodes);
+    }
+
     /**
      * @param consumer empty, like {@code model}, unless the report is grouped by it
      * @param model or {@code tool:NAME}
