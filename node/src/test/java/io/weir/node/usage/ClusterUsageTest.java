@@ -402,10 +402,12 @@ class ClusterUsageTest {
         new CrashLog(usage, network, disk, () -> now).onTraffic();
         disk.stop();
         DamageTrials.run(folder, usage.resolve(name), false, check -> ClusterUsage.verify(usage, check), () -> {
-            List<UsageReport.Crash> crashes = new CrashLog(usage, network, disk, () -> now)
+            Worker restarted = new Worker("test");
+            List<UsageReport.Crash> crashes = new CrashLog(usage, network, restarted, () -> now)
                     .ofAllNodes()
                     .toCompletableFuture()
                     .join();
+            restarted.stop();
             assertThat(crashes).extracting(UsageReport.Crash::node).contains(network.self());
             return crashes.stream()
                     .map(UsageReport.Crash::from)
