@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 /** {@code backup} and {@code restore}. The passphrase never leaves this process. */
 final class BackupCommands {
     private static final String VARIABLE = "WEIR_BACKUP_PASSPHRASE";
-    private static final int MIN_PASSPHRASE = 12;
     private static final int SHOWN_CHANGES = 40;
     private static final Option PASSPHRASE =
             new Option("--passphrase-file FILE", "holds the passphrase; default: " + VARIABLE + ", or a prompt");
@@ -36,8 +35,9 @@ final class BackupCommands {
                         "FILE",
                         "Writes the cluster's configuration, state and usage to a new, encrypted file.\n"
                                 + "Keep the cluster secret too: stored certificates cannot be restored without it.",
-                        BackupCommands::backup,
-                        PASSPHRASE),
+                        call -> call.has("verify") ? verify(call) : backup(call),
+                        PASSPHRASE,
+                        new Option("--verify", "only check that the file is a complete backup; needs no cluster")),
                 new Command(
                         "restore",
                         "FILE",
@@ -56,8 +56,8 @@ final class BackupCommands {
         }
         Api api = call.api();
         String passphrase = passphrase(call, true);
-        if (passphrase.length() < MIN_PASSPHRASE) {
-            throw new CliException("the passphrase must have at least " + MIN_PASSPHRASE + " characters");
+        if (passphrase.length() < BackupFile.MIN_PASSPHRASE) {
+            throw new CliException("the passphrase must have at least " + BackupFile.MIN_PASSPHRASE + " characters");
         }
         Outline outline = new Outline();
         BackupFile.write(path, passphrase, BackupFile.ITERATIONS, file -> {
@@ -74,15 +74,33 @@ final class BackupCommands {
         return call.warn(outline.head);
     }
 
+    private static int verify(Invocation call) {
+        Outline outline = outline(call, open(call), line -> {});
+        call.terminal().print(call.operand(0) + " is intact. It has " + outline + ".");
+        return call.warn(outline.head);
+    }
+
+    private static BackupFile open(Invocation call) {
+        return BackupFile.open(call.terminal().folder().resolve(call.operand(0)), passphrase(call, false));
+    }
+
+    /** Reads the whole file. */
+    private static Outline outline(Invocation call, BackupFile file, Consumer<String> reader) {
+        Outline outline = new Outline();
+        file.read(reader.andThen(outline::add));
+        if (!outline.isComplete()) {
+            throw new CliException(call.operand(0) + " is not a complete backup");
+        }
+        return outline;
+    }
+
     private static int restore(Invocation call) {
         Terminal terminal = call.terminal();
         Api api = call.api();
-        BackupFile file = BackupFile.open(terminal.folder().resolve(call.operand(0)), passphrase(call, false));
-        Outline outline = new Outline();
+        BackupFile file = open(call);
         StringBuilder lines = new StringBuilder();
         // The whole file is verified before anything is sent.
-        file.read(line -> {
-            outline.add(line);
+        Outline outline = outline(call, file, line -> {
             if (!is("usage", line) && !is("rows", line)) {
                 lines.append(line).append('\n');
             }

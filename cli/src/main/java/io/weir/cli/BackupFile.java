@@ -15,12 +15,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import javax.crypto.AEADBadTagException;
@@ -38,7 +42,9 @@ import javax.crypto.spec.SecretKeySpec;
  * so that no file has to fit in memory. Each chunk authenticates the header. Its nonce is its number and whether it is the last one,
  * which reveals reordering and truncation (STREAM; Hoang, Reyhanitabar, Rogaway and Vizár, 2015). Only the last chunk is not full.
  */
-final class BackupFile {
+public final class BackupFile {
+    public static final int MIN_PASSPHRASE = 12;
+
     /** As in OWASP's Password Storage Cheat Sheet. */
     static final int ITERATIONS = 600_000;
 
@@ -54,6 +60,9 @@ final class BackupFile {
     private static final int MAX_ITERATIONS = 10_000_000;
 
     static final int HEADER_BYTES = MAGIC.length + 1 + Integer.BYTES + SALT_BYTES;
+
+    private static final FileAttribute<?> OWNER_ONLY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private final Path path;
     private final byte[] header;
@@ -86,23 +95,12 @@ final class BackupFile {
      * @param content passes each line to its argument
      */
     static void write(Path path, String passphrase, int iterations, Consumer<Consumer<String>> content) {
-        byte[] salt = new byte[SALT_BYTES];
-        new SecureRandom().nextBytes(salt);
-        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES)
-                .put(MAGIC)
-                .put(VERSION)
-                .putInt(iterations)
-                .put(salt);
         try {
             Path folder = path.toAbsolutePath().resolveSibling(".");
-            Path temporary = Files.createTempFile(
-                    folder,
-                    ".weir-backup",
-                    ".new",
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Path temporary = Files.createTempFile(folder, ".weir-backup", ".new", OWNER_ONLY);
             temporary.toFile().deleteOnExit(); // also after Ctrl-C
             try {
-                new BackupFile(temporary, header.array(), passphrase).write(content);
+                new BackupFile(temporary, newHeader(iterations), passphrase).write(content);
                 Files.move(temporary, path);
             } finally {
                 Files.deleteIfExists(temporary);
@@ -113,6 +111,34 @@ final class BackupFile {
         } catch (IOException e) {
             throw new CliException("cannot write " + path, e);
         }
+    }
+
+    /**
+     * For a node: creates a file that only its owner can read, and reads it again. The caller deletes it after a failure.
+     *
+     * @param lines empty after the last one
+     */
+    public static void createVerified(Path path, String passphrase, Supplier<Optional<String>> lines)
+            throws IOException {
+        BackupFile file = new BackupFile(Files.createFile(path, OWNER_ONLY), newHeader(ITERATIONS), passphrase);
+        file.write(out ->
+                Stream.generate(lines).takeWhile(Optional::isPresent).forEachOrdered(line -> line.ifPresent(out)));
+        try {
+            file.read(line -> {});
+        } catch (CliException e) {
+            throw new IOException(path + " differs from what was written", e);
+        }
+    }
+
+    private static byte[] newHeader(int iterations) {
+        byte[] salt = new byte[SALT_BYTES];
+        new SecureRandom().nextBytes(salt);
+        return ByteBuffer.allocate(HEADER_BYTES)
+                .put(MAGIC)
+                .put(VERSION)
+                .putInt(iterations)
+                .put(salt)
+                .array();
     }
 
     private void write(Consumer<Consumer<String>> content) throws IOException {

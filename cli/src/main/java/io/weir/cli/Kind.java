@@ -117,6 +117,7 @@ enum Kind {
             "name ROUTES=value/routes APIS=value/apis RATE=value/rate QUOTA=value/quota BUDGET=value/budget APPROVAL=value/approval | part",
             "name"),
     WEBHOOKS("webhook", "webhooks", "webhooks", "name pending problem since", "name"),
+    BACKUPS("backup", "backups", "backups", "name last due overdue file problem | node bytes", "name"),
     PARTS("part", "config/parts", "parts", "name format bytes objects", "name"),
     REVISIONS("revision", "config/revisions", "revisions", "REVISION=id state at by changes message", "id"),
     AUDIT(

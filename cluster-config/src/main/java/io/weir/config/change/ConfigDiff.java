@@ -2,6 +2,7 @@ package io.weir.config.change;
 
 import io.weir.config.model.Alert;
 import io.weir.config.model.Api;
+import io.weir.config.model.BackupSchedule;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumNames;
@@ -41,6 +42,7 @@ public final class ConfigDiff {
         diff.compare(ResourceChange.Kind.ALERT, before.alerts(), after.alerts(), Alert::name);
         diff.compare(ResourceChange.Kind.PLAN, before.plans(), after.plans(), Plan::name);
         diff.compare(ResourceChange.Kind.WEBHOOK, before.webhooks(), after.webhooks(), Webhook::name);
+        diff.compare(ResourceChange.Kind.BACKUP, before.backups(), after.backups(), BackupSchedule::name);
         if (!before.defaults().equals(after.defaults())) {
             diff.changes.add(
                     new ResourceChange(ResourceChange.Kind.DEFAULTS, "authorize", ResourceChange.ChangeType.CHANGED));
@@ -112,6 +114,7 @@ public final class ConfigDiff {
             ALERT,
             PLAN,
             WEBHOOK,
+            BACKUP,
             /** The name of the change is the changed field. */
             DEFAULTS
         }

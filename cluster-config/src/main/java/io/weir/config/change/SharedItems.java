@@ -31,6 +31,7 @@ public final class SharedItems {
                 next.alerts(),
                 next.plans(),
                 next.webhooks(),
+                next.backups(),
                 next.defaults());
     }
 

@@ -19,8 +19,10 @@ public record GatewayConfig(
         List<Alert> alerts,
         List<Plan> plans,
         List<Webhook> webhooks,
+        List<BackupSchedule> backups,
         Defaults defaults) {
     public static final GatewayConfig EMPTY = new GatewayConfig(
+            List.of(),
             List.of(),
             List.of(),
             List.of(),
@@ -44,6 +46,7 @@ public record GatewayConfig(
         alerts = List.copyOf(alerts);
         plans = List.copyOf(plans);
         webhooks = List.copyOf(webhooks);
+        backups = List.copyOf(backups);
     }
 
     /**

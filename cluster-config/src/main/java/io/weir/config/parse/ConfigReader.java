@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Alert;
+import io.weir.config.model.BackupSchedule;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.GatewayConfig.Defaults;
 import io.weir.config.model.Plan;
@@ -123,6 +124,7 @@ public final class ConfigReader {
         lists.keepTargets();
         List<Plan> plans = PlanReader.readAll(roots, lists);
         List<Webhook> webhooks = WebhookReader.readAll(roots);
+        List<BackupSchedule> backups = BackupReader.readAll(roots);
         PlanReader.apply(plans, lists);
         List<Alert> alerts = new ArrayList<>();
         for (MappingReader fields : roots) {
@@ -146,6 +148,7 @@ public final class ConfigReader {
                 alerts,
                 plans,
                 webhooks,
+                backups,
                 defaults);
     }
 

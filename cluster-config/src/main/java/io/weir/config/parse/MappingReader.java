@@ -30,7 +30,15 @@ public final class MappingReader {
             Set.of("password", "sha256", "secret", "client-secret", "webhook", "public-key");
     /** These may hold a secret by accident only where a reference is expected. */
     private static final Set<String> SECRET_REFERENCES = Set.of(
-            "key", "from", "value", "bearer", "private-key", "access-key-id", "secret-access-key", "session-token");
+            "key",
+            "from",
+            "value",
+            "bearer",
+            "private-key",
+            "access-key-id",
+            "secret-access-key",
+            "session-token",
+            "passphrase");
 
     private final ReadContext reading;
     private final Mapping mapping;

@@ -30,7 +30,8 @@ public final class PartText {
             "certificates",
             "alerts",
             "plans",
-            "webhooks");
+            "webhooks",
+            "backups");
 
     private final ListOffsets<String> offsets;
     private final Map<String, List<Item>> sections;

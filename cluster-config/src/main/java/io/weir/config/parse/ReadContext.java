@@ -65,7 +65,8 @@ record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Ob
             CERTIFICATE,
             ALERT,
             PLAN,
-            WEBHOOK;
+            WEBHOOK,
+            BACKUP;
 
             String word() {
                 return EnumNames.of(this);

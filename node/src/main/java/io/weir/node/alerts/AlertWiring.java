@@ -23,6 +23,7 @@ import io.weir.node.upgrade.OldAlerts;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.admin.BackupsReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -126,7 +128,8 @@ public final class AlertWiring {
             ClusterUsage usage,
             SpendReports spending,
             HealthService health,
-            NodeCertificates certificates) {
+            NodeCertificates certificates,
+            Supplier<BackupsReport> backups) {
         InstantSource clock = InstantSource.system();
         AlertSignals signals = new AlertSignals(
                 usage,
@@ -134,7 +137,9 @@ public final class AlertWiring {
                 errors::limited,
                 health::endpoints,
                 certificates::daysLeft,
-                () -> ClusterStorage.problems(calls),
+                () -> ClusterStorage.problems(calls)
+                        .thenApply(files -> Stream.concat(files.stream(), backups.get().findings().stream())
+                                .toList()),
                 clock);
         ClusterAlerts alerts = new ClusterAlerts(states, calls, () -> rules(config), signals::read, sender, clock);
         Runnable rulesChanged = alerts.start();

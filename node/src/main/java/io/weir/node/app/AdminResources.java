@@ -65,6 +65,7 @@ import io.weir.node.usage.SpendResource;
 import io.weir.node.usage.UsageResource;
 import io.weir.node.versions.TrafficService;
 import io.weir.node.versions.VersionResource;
+import io.weir.protocol.admin.BackupsReport;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,7 @@ public record AdminResources(
         VerificationResource verifications,
         Supplier<NodeResources> held,
         BackupService backups,
+        Supplier<BackupsReport> schedules,
         ConsumerStore consumers)
         implements AdminExtension {
 
@@ -136,7 +138,7 @@ public record AdminResources(
                 new CacheResource(purges, blocking),
                 new TokenResource(system, ports.tokens(), ports.cluster()),
                 new AuditResource(ports.audit()),
-                new BackupResource(system, backups, usage, calls, blocking),
+                new BackupResource(system, backups, schedules, usage, calls, blocking),
                 new CertificateResource(system, certificates, config),
                 new ErrorResource(errors, names, clock),
                 new AlertResource(alerts),
@@ -152,6 +154,7 @@ public record AdminResources(
                                 formerRoutes,
                                 clock)
                         .withStorage(() -> ClusterStorage.problems(calls))
+                        .withBackups(schedules)
                         .withCredentials(services.get(Snapshots.class))
                         .withWebhooks(services.get(EventReports.class)),
                 new EventResource(services.get(EventReports.class)),

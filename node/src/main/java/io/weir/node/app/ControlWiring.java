@@ -17,6 +17,7 @@ import io.weir.node.audit.ClusterAudit;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.signature.VerificationKey;
 import io.weir.node.backup.ClusterBackup;
+import io.weir.node.backup.ScheduledBackups;
 import io.weir.node.cache.CacheWiring;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
@@ -130,6 +131,7 @@ final class ControlWiring {
     final StoredConsumers consumers;
     final ClusterUsage usage;
     private final ClusterEvents events;
+    private final ScheduledBackups schedules;
     final NodeServices services;
 
     /** Null unless it is enabled, so that none of its classes is loaded. */
@@ -208,6 +210,14 @@ final class ControlWiring {
                 new OutboundCalls(),
                 new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
                 InstantSource.system());
+        schedules = new ScheduledBackups(
+                system,
+                snapshots,
+                new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
+                new OutboundCalls()::send,
+                settings.dataDir().resolve("tmp"),
+                InstantSource.system());
+        schedules.registerMetrics(telemetry);
         ClusterSpending spending = new ClusterSpending(system, calls, consumerKeys, InstantSource.system());
         SharedTokens backendTokens = new SharedTokens(
                 onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
@@ -304,12 +314,16 @@ final class ControlWiring {
         };
     }
 
-    private Stager checkingWebhooks(Stager stager) {
+    /** Webhooks and backups have secrets that no snapshot reads. */
+    private Stager checkingSecrets(Stager stager) {
         return (revision, hash, document, decided) ->
-                decided || document.webhooks().isEmpty()
+                decided || document.webhooks().isEmpty() && document.backups().isEmpty()
                         ? stager.stage(revision, hash, document, decided)
                         : CompletableFuture.runAsync(
-                                        () -> events.check(document.webhooks()),
+                                        () -> {
+                                            events.check(document.webhooks());
+                                            schedules.check(document.backups());
+                                        },
                                         system.dispatchers().lookup(DispatcherSelector.blocking()))
                                 .thenCompose(checked -> stager.stage(revision, hash, document, false));
     }
@@ -333,7 +347,7 @@ final class ControlWiring {
                 system,
                 calls,
                 settings.dataDir(),
-                alerts.checkingReceivers(checkingWebhooks(checkingPlugins(stager))),
+                alerts.checkingReceivers(checkingSecrets(checkingPlugins(stager))),
                 document);
         config.watch(usage);
         events.start(config::isCurrent);
@@ -369,6 +383,8 @@ final class ControlWiring {
                 () -> dataPlane.listening().size()
                         == snapshots.current().listeners().size(),
                 dataPlane::servesHttp3);
+        ClusterBackup backups = new ClusterBackup(system, config, revocations, consumers, sealing);
+        schedules.start(backups, usage, config::isCurrent);
         AdminResources resources = new AdminResources(
                 services,
                 () -> snapshots.formerRoutes,
@@ -378,7 +394,13 @@ final class ControlWiring {
                 certificates,
                 traffic,
                 alerts.errors(),
-                alerts.open(config, usage, services.get(SpendReports.class), health, keys.certificates()),
+                alerts.open(
+                        config,
+                        usage,
+                        services.get(SpendReports.class),
+                        health,
+                        keys.certificates(),
+                        schedules::report),
                 registrations,
                 ClusterRollouts.start(
                         system, calls, config, rolloutCounters, InstantSource.system(), ClusterRollouts.INTERVAL),
@@ -403,12 +425,8 @@ final class ControlWiring {
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 new VerificationResource(calls, VerificationResource.Cluster.of(system)),
                 dataPlane::resources,
-                new ClusterBackup(
-                        system,
-                        config,
-                        revocations,
-                        services.get(ConsumerStore.class).consumers(),
-                        sealing),
+                backups,
+                schedules::report,
                 services.get(ConsumerStore.class));
         AdminServices ports = new AdminServices(
                 facts,

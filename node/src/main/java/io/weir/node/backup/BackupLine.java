@@ -27,20 +27,29 @@ record BackupLine(
         @Nullable TablePage rows,
         ClusterUsage.@Nullable Counts usage,
         @Nullable Boolean end) {
-    static final int FORMAT = 1;
+    /** Written while a node of release 0.4.0 is a member. */
+    static final int FIRST_FORMAT = 1;
+
+    /** Adds events, and the identities of consumers. */
+    static final int FORMAT = 2;
+
     static final BackupLine END = new BackupLine(null, null, null, null, true);
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-    /** @param missing nodes whose latest usage may be missing */
+    /**
+     * @param missing nodes whose latest usage may be missing
+     * @param index of the log; 0 in backups of release 0.4.0
+     */
     record Head(
             int format,
             String created,
             long revision,
             List<String> missing,
             @Nullable List<String> tables,
-            @Nullable List<Crash> crashes) {}
+            @Nullable List<Crash> crashes,
+            long index) {}
 
     record Entry(String set, String id, String text) {
         Entry {
@@ -67,8 +76,12 @@ record BackupLine(
     }
 
     ByteString encode() {
+        return ByteString.fromString(text() + "\n");
+    }
+
+    String text() {
         try {
-            return ByteString.fromString(JSON.writeValueAsString(this) + "\n");
+            return JSON.writeValueAsString(this);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -90,6 +103,6 @@ record BackupLine(
         return AdminException.badRequest(
                 "body",
                 "The body is not part of a backup that this release can read. Nothing was changed.",
-                "lines of POST /v1/backup, in format " + FORMAT);
+                "lines of POST /v1/backup, in format " + FIRST_FORMAT + " or " + FORMAT);
     }
 }

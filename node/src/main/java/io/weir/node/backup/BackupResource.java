@@ -9,12 +9,9 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.TextBody;
 import io.weir.node.cluster.NodeCalls;
-import io.weir.node.configuration.LoggedRevision;
-import io.weir.node.log.Row;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.protocol.admin.BackupsReport;
 import io.weir.protocol.admin.RestoreReport;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,17 +23,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** {@code /v1/backup} and {@code /v1/restore}. Tables and usage may be larger than the heap, so they are streamed out and restored in batches. */
+/** {@code /v1/backup}, {@code /v1/backups} and {@code /v1/restore}. Tables and usage may be larger than the heap, so they are streamed out and restored in batches. */
 public final class BackupResource implements AdminExtension {
     private static final ContentType LINES = ContentTypes.parse("application/x-ndjson");
 
@@ -45,14 +40,21 @@ public final class BackupResource implements AdminExtension {
 
     private final ActorSystem<?> system;
     private final BackupService backups;
+    private final Supplier<BackupsReport> schedules;
     private final ClusterUsage usage;
     private final NodeCalls calls;
     private final Executor blocking;
 
     public BackupResource(
-            ActorSystem<?> system, BackupService backups, ClusterUsage usage, NodeCalls calls, Executor blocking) {
+            ActorSystem<?> system,
+            BackupService backups,
+            Supplier<BackupsReport> schedules,
+            ClusterUsage usage,
+            NodeCalls calls,
+            Executor blocking) {
         this.system = system;
         this.backups = backups;
+        this.schedules = schedules;
         this.usage = usage;
         this.calls = calls;
         this.blocking = blocking;
@@ -60,6 +62,10 @@ public final class BackupResource implements AdminExtension {
 
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> unused) {
+        routes.add("GET", "/v1/backups", AdminRole.VIEWER, "the last and the next backup of each schedule", call -> {
+            call.allowQuery();
+            return AdminResponses.ok(schedules.get());
+        });
         // A POST, so that it is audited.
         routes.add("POST", "/v1/backup", AdminRole.ADMIN, "exports the cluster's state and usage", this::backup)
                 .addWithBody("POST", "/v1/restore", AdminRole.ADMIN, "restores the state of a backup", this::restore)
@@ -86,43 +92,16 @@ public final class BackupResource implements AdminExtension {
     private CompletionStage<HttpResponse> backup(AdminRequest call) {
         call.allowQuery();
         requireAvailable();
-        return usage.export().thenCompose(counts -> backups.read()
-                .thenCombine(backups.tableNames(), (sets, tables) -> HttpResponse.create()
-                        .withEntity(HttpEntities.createChunked(
-                                LINES, lines(sets, tables, counts).map(BackupLine::encode)))
-                        .addHeader(AdminResponses.header("Cache-Control", "no-store"))));
-    }
-
-    private Source<BackupLine, ?> lines(
-            Map<String, Map<String, String>> sets, List<String> tables, ClusterUsage.Export counts) {
-        LoggedRevision revision = LoggedRevision.NONE.after(sets.getOrDefault(LoggedRevision.SET, Map.of()));
-        BackupLine.Head head = new BackupLine.Head(
-                BackupLine.FORMAT,
-                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
-                revision.mark().number(),
-                counts.missing(),
-                tables,
-                counts.crashes());
-        return Source.single(BackupLine.of(head))
-                .concat(Source.from(sets.entrySet())
-                        .flatMapConcat(set -> Source.from(set.getValue().entrySet())
-                                .map(text -> BackupLine.of(
-                                        new BackupLine.Entry(set.getKey(), text.getKey(), text.getValue())))))
-                .concat(Source.from(tables).flatMapConcat(this::pages).map(BackupLine::of))
-                .concat(Source.from(counts.periods())
-                        .mapAsync(1, Supplier::get)
-                        .mapConcat(found -> found.map(BackupLine::of).stream().toList()))
-                .concat(Source.single(BackupLine.END));
-    }
-
-    private Source<TablePage, NotUsed> pages(String table) {
-        return Source.unfoldAsync(
-                Optional.of(Row.NONE),
-                from -> from.isEmpty()
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : backups.read(table, from.get())
-                                .thenApply(page -> Optional.of(
-                                        Pair.create(Optional.of(page.until()).filter(next -> next.length > 0), page))));
+        return BackupLines.open(backups, usage).thenApply(lines -> {
+            // Started here, so that the lines are also closed if the response is never sent.
+            Source<ByteString, ?> body = Source.unfoldResource(() -> lines, BackupLines::next, BackupLines::close)
+                    .map(BackupLine::encode)
+                    .preMaterialize(system)
+                    .second();
+            return HttpResponse.create()
+                    .withEntity(HttpEntities.createChunked(LINES, body))
+                    .addHeader(AdminResponses.header("Cache-Control", "no-store"));
+        });
     }
 
     private CompletionStage<HttpResponse> restoreRows(AdminRequest call) {
@@ -189,10 +168,11 @@ public final class BackupResource implements AdminExtension {
         BackupLine.Head head = others.size() == 2 && others.get(1).equals(BackupLine.END)
                 ? others.get(0).head()
                 : null;
-        if (head == null || head.format() != BackupLine.FORMAT) {
+        if (head == null || head.format() < BackupLine.FIRST_FORMAT || head.format() > BackupLine.FORMAT) {
             throw BackupLine.malformed();
         }
         return new BackupService.Backup(
+                head.format(),
                 head.created(),
                 head.revision(),
                 sets,

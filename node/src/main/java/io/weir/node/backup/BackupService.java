@@ -10,20 +10,35 @@ import java.util.concurrent.CompletionStage;
 
 /** Reads and restores the entries of the replicated log, by set and id, and its tables. Thread-safe, never blocks. */
 public interface BackupService {
-    CompletionStage<List<String>> tableNames();
-
-    CompletionStage<TablePage> read(String table, byte[] from);
+    /** All that was acknowledged before this call. The caller closes it. */
+    CompletionStage<State> fix();
 
     CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun);
-
-    /** The entries that belong in a backup. */
-    CompletionStage<Map<String, Map<String, String>>> read();
 
     /** @param approved the plan of a dry run, which must still hold */
     CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved);
 
+    /** What belongs in a backup, at one index of the log. */
+    interface State extends AutoCloseable {
+        int format();
+
+        long index();
+
+        Map<String, Map<String, String>> sets();
+
+        List<String> tables();
+
+        /** Blocks, and throws if it meets damage. */
+        TablePage page(String table, byte[] from);
+
+        /** May be repeated. */
+        @Override
+        void close();
+    }
+
     record Backup(
+            int format,
             String created,
             long revision,
             Map<String, Map<String, String>> sets,

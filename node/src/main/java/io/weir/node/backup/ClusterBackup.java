@@ -17,6 +17,9 @@ import io.weir.node.audit.AuditRows;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Release;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Change;
@@ -38,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +61,7 @@ public final class ClusterBackup implements BackupService {
     private static final int ATTEMPTS = 3;
     static final String REPEAT = "A part of the backup may have been restored; repeat the restore.";
 
+    private final ActorSystem<?> system;
     private final ClusterLog log;
     private final ConfigService config;
     private final RevocationService revocations;
@@ -73,6 +76,7 @@ public final class ClusterBackup implements BackupService {
             RevocationService revocations,
             StoredConsumers stored,
             Sealer sealer) {
+        this.system = system;
         this.stored = stored;
 
         this.config = config;
@@ -84,33 +88,17 @@ public final class ClusterBackup implements BackupService {
     }
 
     @Override
-    public CompletionStage<Map<String, Map<String, String>>> read() {
-        return readAll().thenApplyAsync(this::saved, blocking);
+    public CompletionStage<State> fix() {
+        return CoreLog.get(system).fix().thenApplyAsync(fixed -> SavedState.of(fixed, format()), blocking);
+    }
+
+    /** The latest one that all members read. */
+    private int format() {
+        return Members.of(system).allAtLeast(Release.V0_5_0) ? BackupLine.FORMAT : BackupLine.FIRST_FORMAT;
     }
 
     private CompletionStage<Map<String, Map<String, String>>> readAll() {
         return log.readAll().thenApplyAsync(sets -> AuditRows.addTo(sets, log.table(AuditRows.TABLE)), blocking);
-    }
-
-    private Map<String, Map<String, String>> saved(Map<String, Map<String, String>> live) {
-
-        Map<String, Map<String, String>> saved = new TreeMap<>();
-        live.forEach((set, texts) -> {
-            Map<String, String> kept = new TreeMap<>(texts);
-            kept.entrySet().removeIf(entry -> entry.getValue().isEmpty() || !RestorePlan.isSaved(set, entry.getKey()));
-            saved.put(set, kept);
-        });
-        return saved;
-    }
-
-    @Override
-    public CompletionStage<List<String>> tableNames() {
-        return tables.names();
-    }
-
-    @Override
-    public CompletionStage<TablePage> read(String table, byte[] from) {
-        return tables.read(table, from);
     }
 
     @Override
@@ -121,6 +109,13 @@ public final class ClusterBackup implements BackupService {
     @Override
     public CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
+        if (backup.format() > format()) {
+            throw AdminException.of(
+                    409,
+                    "older-nodes",
+                    "A node runs an older release",
+                    "Nodes of 0.4.0 would misread this backup. Update them first. Nothing was changed.");
+        }
         return readAll()
                 .thenCombineAsync(
                         log.tableNames(),

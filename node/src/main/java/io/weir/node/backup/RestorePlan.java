@@ -36,6 +36,7 @@ final class RestorePlan {
             "purges",
             "registrations",
             Outbox.SIGNAL,
+            ScheduledBackups.SET,
             QuotaRows.GRANTS);
 
     /** Only missing entries are added: renewed certificates, issued cookies, current alerts and what has happened since stay. */

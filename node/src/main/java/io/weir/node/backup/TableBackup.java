@@ -3,14 +3,12 @@ package io.weir.node.backup;
 import io.weir.node.admin.AdminException;
 import io.weir.node.audit.AuditRows;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.events.Outbox;
+import io.weir.node.events.SavedEvents;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
-import io.weir.node.policystate.BoundedRecords;
 import io.weir.node.policystate.PolicyTables;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.usage.DailyUsage;
@@ -21,9 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
-/** Reads and restores the tables of the log, one page at a time. Thread-safe, never blocks. */
+/** Restores the tables of the log, one page at a time. Thread-safe, never blocks. */
 final class TableBackup {
     private final ClusterLog log;
     private final Executor blocking;
@@ -33,23 +30,7 @@ final class TableBackup {
         this.blocking = blocking;
     }
 
-    /** The table of consumers is always among them, so that a restore deletes those that came later.  */
-    CompletionStage<List<String>> names() {
-        return log.tableNames().thenApply(names -> Stream.concat(Stream.of(StoredConsumers.TABLE), names.stream())
-                .filter(name -> !name.startsWith(Outbox.PREFIX) && !name.equals(AuditRows.TABLE))
-                .distinct()
-                .toList());
-    }
-
-    CompletionStage<TablePage> read(String table, byte[] from) {
-        if (table.equals(BoundedRecords.TABLE)) {
-            return BoundedRecords.export(log, from)
-                    .thenApply(page -> new TablePage(table, from, page.next(), Row.pack(page.rows())));
-        }
-        return log.scan(table, from, TablePage.size(table)).thenApply(rows -> TablePage.of(table, from, rows));
-    }
-
-    /** Writes only differences. Usage keeps the higher counts, and the state of policies loses nothing. */
+    /** Writes only differences. Usage keeps the higher counts, and events and the state of policies lose nothing. */
     CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
         if (Table.expiry(page.table()) < Instant.now().getEpochSecond()) {
             return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
@@ -59,7 +40,9 @@ final class TableBackup {
             return (dryRun ? CompletableFuture.completedFuture(null) : write(Command.of(highest)))
                     .thenApply(done -> RestoreReport.Rows.NONE);
         }
-        if (PolicyTables.isTable(page.table()) || page.table().equals(AuditRows.TABLE)) {
+        if (PolicyTables.isTable(page.table())
+                || SavedEvents.isTable(page.table())
+                || page.table().equals(AuditRows.TABLE)) {
             List<Command> commands = dryRun ? List.of() : additions(page.table(), Row.unpack(page.packed()));
             return CompletableFuture.allOf(commands.stream()
                             .map(command -> propose(command).toCompletableFuture())
@@ -70,6 +53,10 @@ final class TableBackup {
     }
 
     private static List<Command> additions(String table, List<Row> rows) {
+        if (SavedEvents.isTable(table)) {
+            return SavedEvents.restore(table, rows, System.currentTimeMillis()).stream()
+                    .toList();
+        }
         return table.equals(AuditRows.TABLE)
                 ? AuditRows.restore(rows)
                 : PolicyTables.restore(table, rows, System.currentTimeMillis());
@@ -77,7 +64,9 @@ final class TableBackup {
 
     private CompletionStage<RestoreReport.Rows> replace(
             TablePage page, byte[] from, boolean dryRun, RestoreReport.Rows before) {
-        return read(page.table(), from).thenComposeAsync(live -> replace(page, live, dryRun, before), blocking);
+        return log.scan(page.table(), from, TablePage.size(page.table()))
+                .thenComposeAsync(
+                        live -> replace(page, TablePage.of(page.table(), from, live), dryRun, before), blocking);
     }
 
     /** The table may have many more rows in the range than the backup. */

@@ -3,6 +3,7 @@ package io.weir.node.backup;
 import io.weir.node.audit.AuditRows;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.events.ConsumerWatch;
+import io.weir.node.events.SavedEvents;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
@@ -35,9 +36,9 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
         Objects.requireNonNull(packed);
     }
 
-    /** Values of policies have up to 4 KiB, and rows of consumers are larger than those of counts. */
+    /** Values of policies and events have several KiB, and rows of consumers are larger than those of counts. */
     static int size(String table) {
-        if (table.equals(ExpiringValues.TABLE)) {
+        if (table.equals(ExpiringValues.TABLE) || SavedEvents.isTable(table)) {
             return 200;
         }
         return table.startsWith(Change.UNFOLLOWED) ? 10_000 : 2_000;
@@ -56,6 +57,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
                             || DailyUsage.isTable(table)
                             || table.equals(ConsumerWatch.EXPIRIES)
                             || table.equals(AuditRows.TABLE)
+                            || SavedEvents.isTable(table)
                             || PolicyTables.isTable(table))
                     && Rows.isName(table)
                     && Row.unpack(packed).stream()
@@ -63,6 +65,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
                                     && row.key().length <= Row.MAX_KEY_BYTES
                                     && Arrays.compareUnsigned(from, row.key()) <= 0
                                     && isBeforeEnd(row.key())
+                                    && SavedEvents.isIntact(table, row)
                                     && PolicyTables.isIntact(table, row));
         } catch (IllegalArgumentException e) {
             return false;

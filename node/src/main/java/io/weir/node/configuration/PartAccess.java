@@ -74,6 +74,9 @@ public final class PartAccess {
                 && before.defaults().equals(after.defaults()))) {
             throw denied(caller, "change listeners, certificates or defaults");
         }
+        if (!before.backups().equals(after.backups())) {
+            throw denied(caller, "change backups");
+        }
         if (!(before.plans().equals(after.plans())
                 && before.webhooks().equals(after.webhooks())
                 && implied(before).equals(implied(after)))) {

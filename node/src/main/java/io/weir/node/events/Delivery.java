@@ -64,6 +64,11 @@ record Delivery(long dueMillis, long cursor, int attempts, String problem, JsonN
         return nowMillis - cursor / 1000 > age.toMillis();
     }
 
+    /** Due at once, but among the retries: the queue looks for new events only after the last one that it has seen. */
+    Delivery restored() {
+        return new Delivery(1, cursor, attempts, problem, event);
+    }
+
     /** The pause doubles. */
     Delivery failed(String why, long nowMillis) {
         long pause = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(attempts, 20));

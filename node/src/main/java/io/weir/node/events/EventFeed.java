@@ -23,7 +23,7 @@ final class EventFeed {
     static final Duration KEPT = Duration.ofDays(7);
 
     /** Part of the stored format: each event by its cursor. */
-    private static final String TABLE = Outbox.PREFIX + "feed";
+    static final String TABLE = Outbox.PREFIX + "feed";
 
     /** The row with the last cursor and the last one that was deleted. It comes before all events. */
     private static final byte[] HEAD = {0};
@@ -45,6 +45,14 @@ final class EventFeed {
 
     private static long cursor(Row row) {
         return ByteBuffer.wrap(row.key()).getLong(1);
+    }
+
+    static boolean isEvent(Row row) {
+        return row.key().length == key(0).length;
+    }
+
+    static boolean isKept(Row row, long nowMillis) {
+        return isEvent(row) && cursor(row) / 1000 >= nowMillis - KEPT.toMillis();
     }
 
     /** Returns whether there is more to move. Blocks. */

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * types that a receiver takes are stored. Thread-safe.
  */
 public final class Outbox {
-    /** Part of the stored format. Tables with this start are no part of a backup. */
+    /** Part of the stored format. {@link SavedEvents} names the tables with this start that are in a backup. */
     public static final String PREFIX = Change.UNFOLLOWED + "event-";
 
     static final String TABLE = PREFIX + "outbox";

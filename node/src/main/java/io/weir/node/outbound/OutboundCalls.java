@@ -6,12 +6,14 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.TlsContexts;
 import java.io.ByteArrayOutputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -43,18 +46,23 @@ public final class OutboundCalls implements HttpCalls {
 
     @Override
     public CompletionStage<Reply> send(Call call) {
+        return send(call, Optional.empty());
+    }
+
+    /** @param file takes the place of the call's body */
+    public CompletionStage<Reply> send(Call call, Optional<Path> file) {
         Trust trust = new Trust(call.trust(), call.verifies());
         HttpClient known = clients.getIfPresent(trust);
         // Creating a client is too slow for an event loop.
         return known == null
-                ? CompletableFuture.supplyAsync(() -> client(trust)).thenCompose(made -> send(made, call))
-                : send(known, call);
+                ? CompletableFuture.supplyAsync(() -> client(trust)).thenCompose(made -> send(made, call, file))
+                : send(known, call, file);
     }
 
-    private static CompletionStage<Reply> send(HttpClient client, Call call) {
+    private static CompletionStage<Reply> send(HttpClient client, Call call, Optional<Path> file) {
         try {
-            return bounded(call, client.sendAsync(request(call), info -> new BoundedBody(call.maxBytes())));
-        } catch (RuntimeException e) {
+            return bounded(call, client.sendAsync(request(call, file), info -> new BoundedBody(call.maxBytes())));
+        } catch (FileNotFoundException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -71,10 +79,13 @@ public final class OutboundCalls implements HttpCalls {
         return reply;
     }
 
-    private static HttpRequest request(Call call) {
+    private static HttpRequest request(Call call, Optional<Path> file) throws FileNotFoundException {
         HttpRequest.BodyPublisher body = call.body().length == 0
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofByteArray(call.body());
+        if (file.isPresent()) {
+            body = HttpRequest.BodyPublishers.ofFile(file.get());
+        }
         HttpRequest.Builder builder =
                 HttpRequest.newBuilder(call.uri()).method(call.method(), body).timeout(call.timeout());
         if (!"https".equalsIgnoreCase(call.uri().getScheme())) {

@@ -5,6 +5,7 @@ import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
+import io.weir.node.log.Table;
 import io.weir.policy.api.ClusterRecords;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
@@ -75,22 +76,22 @@ public final class BoundedRecords {
         return Map.copyOf(fill);
     }
 
-    public static CompletionStage<Page> export(ClusterLog log, byte[] from) {
-        return log.scan(TABLE, RecordHead.key(RecordHead.HEAD, from), PAGE_ROWS).thenCompose(found -> {
-            List<byte[]> ids = new ArrayList<>();
-            long bytes = 0;
-            for (Row row : found) {
-                if (row.key()[0] == RecordHead.HEAD && bytes < PAGE_BYTES) {
-                    RecordHead head = RecordHead.of(row);
-                    ids.add(head.id());
-                    bytes += head.bytes();
-                }
+    public static Page export(Table table, byte[] from) {
+        List<Row> records = new ArrayList<>();
+        long bytes = 0;
+        for (Row row : table.scan(RecordHead.key(RecordHead.HEAD, from), PAGE_ROWS)) {
+            if (row.key()[0] == RecordHead.HEAD && bytes < PAGE_BYTES) {
+                RecordHead head = RecordHead.of(row);
+                records.add(
+                        new Row(head.id(), head.encodedWith(table.get(RecordHead.key(RecordHead.VALUE, head.id())))));
+                bytes += head.bytes();
             }
-            byte[] next = ids.size() == PAGE_ROWS || bytes >= PAGE_BYTES
-                    ? Arrays.copyOf(ids.get(ids.size() - 1), RecordHead.ID_BYTES + 1)
-                    : Row.NONE;
-            return read(log, ids).thenApply(rows -> new Page(rows, next));
-        });
+        }
+        return new Page(
+                records,
+                records.size() == PAGE_ROWS || bytes >= PAGE_BYTES
+                        ? records.get(records.size() - 1).nextKey()
+                        : Row.NONE);
     }
 
     static boolean isExported(Row row) {

@@ -19,6 +19,7 @@ import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.Snapshots;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
+import io.weir.protocol.admin.BackupsReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport;
@@ -118,6 +119,14 @@ public final class StatusResource implements AdminExtension {
 
     public StatusResource withStorage(Supplier<CompletionStage<List<Finding>>> problems) {
         checks.put("state of the disks", new Part<>(problems));
+        return this;
+    }
+
+    public StatusResource withBackups(Supplier<BackupsReport> schedules) {
+        checks.put(
+                "backups",
+                new Part<>(
+                        () -> CompletableFuture.completedFuture(schedules.get().findings())));
         return this;
     }
 

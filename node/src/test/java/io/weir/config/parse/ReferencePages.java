@@ -15,27 +15,18 @@ import java.util.stream.Stream;
 final class ReferencePages {
     private static final Path DOCS = Path.of("../docs");
     private static final String POLICIES = "policies.";
-    private static final Map<String, String> SECTIONS = Map.of(
-            "alerts",
-            "alerts.md",
-            "plans",
-            "plans.md",
-            "webhooks",
-            "events.md",
-            "apis",
-            "api-versions.md",
-            "certificates",
-            "certificates.md",
-            "consumers",
-            "consumers.md",
-            "defaults",
-            "configuration.md",
-            "listeners",
-            "listeners.md",
-            "routes",
-            "routes.md",
-            "upstreams",
-            "upstreams.md");
+    private static final Map<String, String> SECTIONS = Map.ofEntries(
+            Map.entry("alerts", "alerts.md"),
+            Map.entry("plans", "plans.md"),
+            Map.entry("webhooks", "events.md"),
+            Map.entry("apis", "api-versions.md"),
+            Map.entry("certificates", "certificates.md"),
+            Map.entry("consumers", "consumers.md"),
+            Map.entry("defaults", "configuration.md"),
+            Map.entry("listeners", "listeners.md"),
+            Map.entry("routes", "routes.md"),
+            Map.entry("upstreams", "upstreams.md"),
+            Map.entry("backups", "backup.md"));
     /** Parts of the configuration that are described once, though they are in several places. */
     private static final Map<Pattern, String> SHARED = Map.of(
             Pattern.compile("routes\\.match\\.(?:not\\.)+"),

@@ -77,6 +77,7 @@ class MemoryEstimateTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 document.defaults());
     }
 }

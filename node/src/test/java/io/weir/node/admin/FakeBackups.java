@@ -18,8 +18,19 @@ public final class FakeBackups implements BackupService {
     public final List<Backup> restored = new CopyOnWriteArrayList<>();
 
     @Override
-    public CompletionStage<Map<String, Map<String, String>>> read() {
-        return CompletableFuture.completedFuture(SETS);
+    public CompletionStage<State> fix() {
+        return CompletableFuture.completedFuture(new Fixed(2, 7, SETS, List.of()));
+    }
+
+    private record Fixed(int format, long index, Map<String, Map<String, String>> sets, List<String> tables)
+            implements State {
+        @Override
+        public TablePage page(String table, byte[] from) {
+            throw new UnsupportedOperationException("there are no tables");
+        }
+
+        @Override
+        public void close() {}
     }
 
     @Override
@@ -28,16 +39,6 @@ public final class FakeBackups implements BackupService {
         restored.add(backup);
         return CompletableFuture.completedFuture(
                 new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of()));
-    }
-
-    @Override
-    public CompletionStage<List<String>> tableNames() {
-        return CompletableFuture.completedFuture(List.of());
-    }
-
-    @Override
-    public CompletionStage<TablePage> read(String table, byte[] from) {
-        throw new UnsupportedOperationException("there are no tables");
     }
 
     @Override

@@ -43,6 +43,7 @@ import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.SpendReports;
 import io.weir.node.versions.TrafficService;
+import io.weir.protocol.admin.BackupsReport;
 import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.LimitView;
@@ -183,6 +184,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 }),
                 () -> new NodeResources(0, 1, 3, 100, 2, 100, false),
                 backups,
+                () -> new BackupsReport(List.of()),
                 consumers);
         return new AdminServices(
                 facts,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.AuditReport;
+import io.weir.protocol.admin.BackupsReport;
 import io.weir.protocol.admin.CachesReport;
 import io.weir.protocol.admin.CertificatesReport;
 import io.weir.protocol.admin.ClusterReport;
@@ -117,6 +118,8 @@ class OpenApiTest {
             Map.entry("Budget", SpendReport.Budget.class),
             Map.entry("TopUp", SpendReport.TopUp.class),
             Map.entry("ConsumerEvents", EventsReport.class),
+            Map.entry("Backups", BackupsReport.class),
+            Map.entry("BackupSchedule", BackupsReport.Schedule.class),
             Map.entry("Webhooks", EventsReport.Webhooks.class),
             Map.entry("Webhook", EventsReport.Webhook.class),
             Map.entry("Usage", UsageReport.class),

@@ -104,6 +104,7 @@ class RolesTest {
         "POST /v1/budgets/{policy}/top-ups: operator",
         "GET /v1/consumer-events: viewer",
         "GET /v1/webhooks: viewer",
+        "GET /v1/backups: viewer",
         "GET /v1/limits: viewer",
         "GET /v1/limits/consumers: viewer",
         "DELETE /v1/limits: operator",

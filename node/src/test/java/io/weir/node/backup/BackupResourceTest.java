@@ -31,7 +31,7 @@ class BackupResourceTest {
                 "null",
                 state.substring(0, state.lastIndexOf('\n')),
                 state.substring(0, state.length() - 1),
-                state.replace("\"format\":1", "\"format\":2"),
+                state.replace("\"format\":2", "\"format\":3"),
                 state.replace("\"text\"", "\"other\""))) {
             assertThat(admin.post("/v1/restore", body).statusCode()).as(body).isEqualTo(400);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
@@ -59,21 +60,27 @@ class PolicyBackupTest {
             result(log.writeRows(put(spend, Row.counts(5, 1, 0, 0, 0, 0, 0, 9)), ClusterLog.TIMEOUT));
 
             List<TablePage> pages = new ArrayList<>();
-            for (String table : result(backup.names())) {
-                byte[] from = Row.NONE;
-                do {
-                    pages.add(result(backup.read(table, from)));
-                    from = pages.get(pages.size() - 1).until();
-                } while (from.length > 0);
+            try (SavedState saved =
+                    SavedState.of(result(CoreLog.get(cluster.system(0)).fix()), BackupLine.FORMAT)) {
+                // What changes while the pages are read is in none of them.
+                result(state.put("saved", "too late", end));
+                result(log.writeRows(put(spend, Row.counts(99)), ClusterLog.TIMEOUT));
+                for (String table : result(log.tableNames())) {
+                    result(log.writeRows(Command.of(Rows.of(table, Rows.Op.DROP, List.of())), ClusterLog.TIMEOUT));
+                }
+                for (String table : saved.tables()) {
+                    byte[] from = Row.NONE;
+                    do {
+                        pages.add(saved.page(table, from));
+                        from = pages.get(pages.size() - 1).until();
+                    } while (from.length > 0);
+                }
             }
             assertThat(pages).allMatch(TablePage::intact);
             assertThat(pages)
                     .filteredOn(page -> page.table().equals(BoundedRecords.TABLE))
                     .hasSize(2);
 
-            for (String table : result(log.tableNames())) {
-                result(log.writeRows(Command.of(Rows.of(table, Rows.Op.DROP, List.of())), ClusterLog.TIMEOUT));
-            }
             result(records.claim("o", "later", KEY));
             Claim again = (Claim) result(records.claim("o", "saved-0", KEY));
             result(state.put("changed", "new", end));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCli;
@@ -17,6 +18,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +62,72 @@ class ProcessBackupTest {
         }
         try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, EMPTY)) {
             restoreIntoNew(second);
+            restoreOfRelease(second);
         }
+    }
+
+    @Test
+    void aScheduledBackupHasTheEventsThatWait() throws IOException {
+        AtomicBoolean accepts = new AtomicBoolean();
+        List<String> accepted = new CopyOnWriteArrayList<>();
+        Path saved = Files.createDirectory(folder.resolve("saved"));
+        Files.writeString(folder.resolve("passphrase"), "\uFEFFa passphrase for tests\r\n");
+        Files.writeString(folder.resolve("secret"), "whsec_" + "abcd".repeat(8));
+        String schedule = "backups: [{ name: daily, folder: '%s', passphrase: 'file:%s/passphrase' }]\n";
+        try (TestBackend receiver = TestBackend.answering(request -> accepts.get() && accepted.add(request.body())
+                ? TestBackend.ok("")
+                : "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n")) {
+            String document = "weir: 1\nwebhooks: [{ name: billing, url: 'http://%s/', secret: 'file:%s/secret' }]\n"
+                    .formatted(receiver.address(), folder);
+            String file;
+            try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, document)) {
+                first.send(0, "PUT", "/v1/consumers/waiting", "application/json", "{}");
+                receiver.request();
+                assertThat(first.tryPut(0, document + schedule.formatted("/not-mounted", folder))
+                                .body())
+                        .contains("backup daily: /not-mounted is not a folder");
+                first.configure(document + schedule.formatted(saved, folder));
+                file = awaitBackup(first);
+                assertThat(weir(first, 0, "get backups")).contains("daily", file);
+                assertThat(first.get(0, "/metrics")).contains("weir_backup_overdue{backup=\"daily\"} 0");
+            }
+
+            accepts.set(true);
+            try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, document)) {
+                assertThat(weir(second, 0, "backup --verify " + file)).contains("is intact");
+                // The queue has passed the saved event.
+                second.send(0, "PUT", "/v1/consumers/later", "application/json", "{}");
+                Await.until(() -> "the later event", () -> !accepted.isEmpty());
+                weir(second, 0, "restore --yes " + file);
+
+                Await.until(() -> "the saved event", () -> accepted.toString().contains("waiting"));
+                assertThat(second.get(0, "/v1/consumer-events")).contains("waiting", "later");
+                String own = awaitBackup(second);
+                assertThat(new FolderStore(saved).list("")).hasSize(2);
+
+                Files.write(Path.of(own), Arrays.copyOf(Files.readAllBytes(Path.of(own)), 500));
+                assertThat(weir(second, 2, "backup --verify " + own)).contains("damaged");
+            }
+        }
+    }
+
+    private static String awaitBackup(ProcessCluster cluster) {
+        Supplier<String> file =
+                () -> json(cluster, "/v1/backups").at("/backups/0/file").asText();
+        Await.until(() -> cluster.get(0, "/v1/backups"), () -> !file.get().isEmpty());
+        return file.get();
+    }
+
+    /** Written by that release, with the stored consumer {@code earlier} and one revocation. */
+    private void restoreOfRelease(ProcessCluster cluster) throws IOException {
+        Files.writeString(folder.resolve("passphrase"), "a backup of 0.4.0");
+        Files.copy(Path.of("src/test/resources/stored-data/backup-0.4.0.weir"), folder.resolve("old"));
+
+        weir(cluster, 0, "restore old --yes --passphrase-file passphrase");
+
+        assertThat(cluster.get(0, "/v1/consumers/earlier")).contains("30a613f42417f096");
+        assertThat(cluster.get(0, "/v1/revocations")).contains("gone").doesNotContain("banned");
+        assertThat(cluster.get(0, "/v1/config")).contains("/private").doesNotContain("/counted");
     }
 
     private void crash(ProcessCluster cluster) {

@@ -115,6 +115,7 @@ class FilterOrderTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 read.defaults());
 
         assertThat(filters(document, "GET /"))

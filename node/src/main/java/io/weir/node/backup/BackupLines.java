@@ -1,0 +1,88 @@
+package io.weir.node.backup;
+
+import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.log.Row;
+import io.weir.node.usage.ClusterUsage;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The lines of one backup, read as they are needed. One thread at a time; it blocks. Close it soon, since it keeps files. */
+final class BackupLines implements AutoCloseable {
+    private final BackupService.State state;
+    private final BackupLine.Head head;
+    private final Deque<BackupLine> ready = new ArrayDeque<>();
+    private final Deque<String> tables;
+    private final Deque<Supplier<CompletionStage<Optional<ClusterUsage.Counts>>>> periods;
+    private byte[] from = Row.NONE;
+    private boolean ended;
+
+    /** The usage is not in the log. It is collected first, so that it has no request that the counts of quotas lack. */
+    static CompletionStage<BackupLines> open(BackupService backups, ClusterUsage usage) {
+        return usage.export().thenCompose(counts -> backups.fix().thenApply(state -> new BackupLines(state, counts)));
+    }
+
+    private BackupLines(BackupService.State state, ClusterUsage.Export counts) {
+        this.state = state;
+        tables = new ArrayDeque<>(state.tables());
+        periods = new ArrayDeque<>(counts.periods());
+        head = new BackupLine.Head(
+                state.format(),
+                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                LoggedRevision.NONE
+                        .after(state.sets().getOrDefault(LoggedRevision.SET, Map.of()))
+                        .mark()
+                        .number(),
+                counts.missing(),
+                state.tables(),
+                counts.crashes(),
+                state.index());
+        ready.add(BackupLine.of(head));
+        state.sets()
+                .forEach((set, texts) ->
+                        texts.forEach((id, text) -> ready.add(BackupLine.of(new BackupLine.Entry(set, id, text)))));
+    }
+
+    BackupLine.Head head() {
+        return head;
+    }
+
+    /** Empty after the last one. */
+    Optional<BackupLine> next() {
+        while (ready.isEmpty() && !ended) {
+            if (!tables.isEmpty()) {
+                readPage();
+            } else if (!periods.isEmpty()) {
+                close();
+                periods.remove()
+                        .get()
+                        .toCompletableFuture()
+                        .join()
+                        .ifPresent(counts -> ready.add(BackupLine.of(counts)));
+            } else {
+                ready.add(BackupLine.END);
+                ended = true;
+            }
+        }
+        return Optional.ofNullable(ready.poll());
+    }
+
+    private void readPage() {
+        TablePage page = state.page(tables.element(), from);
+        ready.add(BackupLine.of(page));
+        from = page.until();
+        if (from.length == 0) {
+            tables.remove();
+        }
+    }
+
+    @Override
+    public void close() {
+        state.close();
+    }
+}
