@@ -39,9 +39,7 @@ public final class Access {
     public Access(GatewayConfig config, boolean storedCustomers) {
         this.config = config;
         routes = RouteDescription.of(config);
-        hasCustomers = storedCustomers
-                || config.policies().stream()
-                        .anyMatch(policy -> !policy.offeredPlans().isEmpty());
+        hasCustomers = storedCustomers || config.hasPortal();
         for (Policy policy : config.policies()) {
             if (policy instanceof Policy.Authorize authorize
                     && authorize

@@ -8,9 +8,11 @@ import io.weir.config.model.StaticFiles;
 import io.weir.config.model.Upstream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -60,7 +62,7 @@ final class BackendGains {
                 gains.add(route, others, "the route now leads to the upstream " + upstream.name());
             }
         }
-        if (!powers(former, oldUpstreams).containsAll(powers(route, upstreams))) {
+        if (!powers(former, oldUpstreams).containsAll(powers(route, upstreams)) || isLessConfined(route, former)) {
             gains.add(route, List.of(), "the route gives other files, credentials or operations");
         } else if (!spelling(route, upstreams, gains.after).equals(spelling(former, oldUpstreams, gains.before))) {
             known.stream()
@@ -128,6 +130,21 @@ final class BackendGains {
                     .ifPresent(name -> powers.add(List.of("certificate", name)));
         }
         return powers;
+    }
+
+    private static boolean isLessConfined(RouteDescription route, RouteDescription former) {
+        Map<Class<?>, Set<String>> now = confinements(route);
+        return confinements(former).entrySet().stream().anyMatch(before -> Optional.ofNullable(now.get(before.getKey()))
+                .filter(before.getValue()::containsAll)
+                .isEmpty());
+    }
+
+    private static Map<Class<?>, Set<String>> confinements(RouteDescription route) {
+        Map<Class<?>, Set<String>> byKind = new HashMap<>();
+        route.allPolicies().forEach(policy -> policy.confinement()
+                .ifPresent(names -> byKind.computeIfAbsent(policy.getClass(), any -> new HashSet<>())
+                        .addAll(names)));
+        return byKind;
     }
 
     /** What decides the host, path and method that the backend gets. */

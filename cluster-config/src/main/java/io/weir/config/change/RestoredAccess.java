@@ -5,6 +5,7 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
+import io.weir.config.model.TokenIssuer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -85,9 +86,21 @@ public final class RestoredAccess {
                         List.of(route, remaining),
                         route,
                         "serve the route " + route + " without " + lost + " again"))));
+        Set<String> signing = keySets(live).collect(Collectors.toSet());
+        keySets(next)
+                .filter(set -> !signing.contains(set))
+                .forEach(set -> open(new Grant(
+                        List.of(TokenIssuer.class, set),
+                        "issuer",
+                        "accept the signing keys of the key set " + set + " again")));
         if (live.defaults().deniesWithoutRule() && !next.defaults().deniesWithoutRule()) {
             open(new Grant(List.of(false), "", "serve routes without an authorize policy again"));
         }
+    }
+
+    private static Stream<String> keySets(GatewayConfig config) {
+        return config.policies().stream()
+                .flatMap(policy -> policy instanceof TokenIssuer issuer ? Stream.of(issuer.keySet()) : Stream.empty());
     }
 
     private void open(Grant grant) {
@@ -118,6 +131,7 @@ public final class RestoredAccess {
         earlier.consumers().forEach(consumer -> grants(consumer, NONE).forEach(grant -> granted.add(grant.id)));
         guards(earlier).values().forEach(policy -> granted.add(List.of(policy)));
         guardsByRoute(earlier).forEach((route, policies) -> granted.add(List.of(route, policies)));
+        keySets(earlier).forEach(set -> granted.add(List.of(TokenIssuer.class, set)));
         granted.add(List.of(earlier.defaults().deniesWithoutRule()));
         open.values().stream().filter(grant -> granted.contains(grant.id)).forEach(grant -> restored.add(grant.action));
         open.keySet().removeAll(granted);

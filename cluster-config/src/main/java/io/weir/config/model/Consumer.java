@@ -33,6 +33,9 @@ public record Consumer(
     /** Begins the names of the consumers that a portal makes. Digits of a hash of the login follow. */
     public static final String SIGNED_UP_PREFIX = "portal-";
 
+    /** The group that a consumer gets when it signs up. */
+    public static final String SIGNED_UP_GROUP = "portal";
+
     public static final int SIGNED_UP_DIGITS = 24;
 
     /** Separates name and id in a {@link #key}. No consumer's name has it. */

@@ -66,6 +66,11 @@ public record GatewayConfig(
         return plans.stream().filter(plan -> plan.name().equals(name)).findFirst();
     }
 
+    /** Whether consumers can sign up themselves. */
+    public boolean hasPortal() {
+        return policies.stream().anyMatch(policy -> !policy.offeredPlans().isEmpty());
+    }
+
     /** The names of endpoints that have to be looked up. */
     public Set<String> dnsNames() {
         return upstreams.stream()

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,6 +71,14 @@ public interface Policy {
     /** What it lets the callers of its routes do that they could not do without it. A new element is reported as new access. */
     default List<?> powers() {
         return List.of();
+    }
+
+    /**
+     * Present if its routes pass only the operations that it knows, with the names that it allows for them. A new name is reported as new
+     * access, and so is a route that loses all such policies of a kind.
+     */
+    default Optional<Set<String>> confinement() {
+        return Optional.empty();
     }
 
     /** How it changes the method or path that backends get. Another text may reach what other routes guard. */

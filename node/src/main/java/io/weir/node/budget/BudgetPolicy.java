@@ -10,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The policy {@code budget}. Amounts are in millionths.
@@ -38,6 +41,17 @@ public record BudgetPolicy(
     @Override
     public List<?> powers() {
         return otherOperations.patterns();
+    }
+
+    @Override
+    public Optional<Set<String>> confinement() {
+        return Optional.of(Stream.of(
+                                prices.values().keySet().stream(),
+                                tools.values().keySet().stream().map(tool -> "tool " + tool),
+                                allowed.stream().map(feature -> "feature " + feature))
+                        .flatMap(Function.identity())
+                        .collect(Collectors.toSet()))
+                .filter(any -> hasPrices());
     }
 
     @Override

@@ -72,6 +72,12 @@ public record TokenEndpoint(
                 "a duration from " + Units.duration(min) + " to " + Units.duration(max));
     }
 
+    /** Its tokens pass wherever their issuer and one of their audiences is accepted. */
+    @Override
+    public List<?> powers() {
+        return audience.stream().map(one -> List.of(issuer, one)).toList();
+    }
+
     KeyRing.Terms terms() {
         return new KeyRing.Terms(lifetime.toSeconds(), keyRotation.toSeconds());
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The policy {@code models}: the providers of each model, in the order in which they are tried. */
@@ -26,6 +27,11 @@ public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBo
     public List<?> powers() {
         return Stream.concat(otherOperations.patterns().stream(), routes.values().keySet().stream())
                 .toList();
+    }
+
+    @Override
+    public Optional<Set<String>> confinement() {
+        return Optional.of(routes.values().keySet());
     }
 
     @Override

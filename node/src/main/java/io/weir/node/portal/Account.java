@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 record Account(Consumer consumer) {
     /** Also the group of these consumers. */
-    static final String MARK = "portal";
+    static final String MARK = Consumer.SIGNED_UP_GROUP;
 
     static final String ISSUER = "issuer";
     static final String SUBJECT = "subject";

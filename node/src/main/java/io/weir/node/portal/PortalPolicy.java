@@ -38,6 +38,12 @@ public record PortalPolicy(
         return plans;
     }
 
+    /** In another realm, each login is a new customer, also one that was locked out. */
+    @Override
+    public List<?> powers() {
+        return List.of(List.of("realm", realm));
+    }
+
     static PortalPolicy read(String name, MappingReader fields) {
         PortalPolicy portal = new PortalPolicy(
                 name,

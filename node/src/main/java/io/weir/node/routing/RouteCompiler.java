@@ -73,6 +73,7 @@ final class RouteCompiler {
             : Filter.Outcome.CONTINUE;
 
     private final GatewayConfig document;
+    private final boolean hasPortal;
     private final Map<String, UpstreamPlan> upstreams;
     private final FilterChain chain;
     private final ConfigFiles files;
@@ -106,6 +107,7 @@ final class RouteCompiler {
             CompilerPorts ports,
             AuthenticationState authentication) {
         this.document = document;
+        hasPortal = document.hasPortal();
 
         this.upstreams = upstreams;
         this.files = ports.files();
@@ -171,7 +173,8 @@ final class RouteCompiler {
     private void guard(RouteDescription route, Action action) {
         List<String> policies = route.policyNames();
         guarded.add(guardings.computeIfAbsent(new Guarding(policies, action, route.chosenUpstreams()), first -> {
-            GuardedRoute made = guarded(chain.guards(policies), chain.opens(policies), route, action);
+            GuardedRoute made = guarded(chain.guards(policies), chain.opens(policies), route, action)
+                    .withCustomers(route, hasPortal);
             return guardedAlike.computeIfAbsent(made, same -> same);
         }));
     }
@@ -220,12 +223,13 @@ final class RouteCompiler {
         } else if (route.files().isPresent()) {
             // Some file systems ignore case, unless the defaults say otherwise.
             guarded.add(GuardedRoute.forwarding(
-                    chain.guards(route.policies()),
-                    chain.opens(route.policies()),
-                    EnumSet.allOf(PathHandling.Aspect.class).stream()
-                            .filter(aspect -> PathHandling.NONE.mayIgnore(
-                                    aspect, document.defaults().paths()))
-                            .collect(Collectors.toSet())));
+                            chain.guards(route.policies()),
+                            chain.opens(route.policies()),
+                            EnumSet.allOf(PathHandling.Aspect.class).stream()
+                                    .filter(aspect -> PathHandling.NONE.mayIgnore(
+                                            aspect, document.defaults().paths()))
+                                    .collect(Collectors.toSet()))
+                    .withCustomers(described, hasPortal));
             addPlan(route);
         } else {
             guard(described, route.action());

@@ -12,7 +12,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessTest {
     private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
@@ -314,6 +318,45 @@ class AccessTest {
         assertThat(effects(api.formatted(""), api.formatted(", default: true")).newAccess())
                 .extracting(Gain::text)
                 .containsExactly("route o/v1: anyone (the route matches other requests)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            [key, cost, providers] | [key, providers]       | chat
+            [key, cost, providers] | [key, cost]            | chat
+            {small: {              | {"*": {                | chat
+            tools: {a: 1}          | tools: {a: 1, b: 1}    | chat
+            audience: [shop]       | audience: [shop, bill] | oauth
+            plans: [free]          | plans: [free], realm: r | portal
+            balance: 5             | balance: 9             |
+            tools: {a: 1}          | tools: {a: 2}          |
+            audience: [shop]       | audience: [shop], key-set: b |
+            """)
+    void whatARouteHandsOutCanBeAGain(String from, String to, @Nullable String route) {
+        String before =
+                """
+                weir: 1
+                upstreams: [{name: llm, endpoints: ["127.0.0.1:9001"], credentials: {bearer: "env:KEY"}}]
+                policies:
+                  - {name: key, authenticate: {any-of: [{api-key: {header: X-Key}}]}}
+                  - {name: login, authenticate: {any-of: [{oidc: {issuer: "https://id.example.com", client-id: a, client-secret: "env:S"}}]}}
+                  - {name: cost, budget: {key: consumer, balance: 5, prices: {small: {input: 1, output: 1}}, tools: {a: 1}}}
+                  - {name: providers, models: {routes: [{model: "*", to: llm}]}}
+                routes:
+                  - {name: chat, match: {path: /v1/**}, policies: [key, cost, providers], to: llm}
+                  - {name: oauth, match: {path: /oauth/token}, token-endpoint: {issuer: "https://example.com/oauth", audience: [shop]}}
+                  - {name: portal, match: {path: /portal/**}, policies: [login], portal: {plans: [free]}}
+                plans: [{name: free, routes: [chat]}]
+                """;
+
+        assertThat(effects(before, before.replace(from, to)).newAccess().stream()
+                        .flatMap(gain -> gain.routes().stream())
+                        .distinct())
+                .containsExactlyElementsOf(Stream.ofNullable(route).toList());
     }
 
     @Test

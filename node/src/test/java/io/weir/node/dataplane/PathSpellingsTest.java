@@ -33,6 +33,13 @@ final class PathSpellingsTest {
               - { name: files, match: { path: "/files/**" }, policies: [in], to: backend }
               - { name: strict, match: { path: "/strict/**" }, to: strict }
               - { name: strict-admin, match: { path: "/strict/admin/**" }, policies: [in, admins], to: strict }
+              - { name: orders, match: { path: "/orders/**" }, policies: [in], to: backend }
+              - { name: all-orders, match: { path: /orders/all }, policies: [in], to: backend }
+              - { name: rooms, match: { path: "/rooms/**" }, policies: [in], to: backend }
+              - { name: suite, match: { path: /rooms/suite }, policies: [in], to: backend }
+              - { name: club, match: { path: "/club/**" }, policies: [in, customers], to: backend }
+              - { name: staff, match: { path: "/club/staff/**" }, policies: [in], to: backend }
+            plans: [{ name: free, routes: [orders, suite] }]
             apis:
               - name: shop
                 path: /shop
@@ -45,9 +52,10 @@ final class PathSpellingsTest {
               - { name: elsewhere, authenticate: { any-of: [{ api-key: { header: X-Other-Key } }] } }
               - { name: items, rewrite: { request: { path: "/i/{path.id}" } } }
               - { name: admins, authorize: { group: admins } }
+              - { name: customers, authorize: { group: portal } }
             consumers:
               - { name: boss, groups: [admins], api-keys: [{ sha256: %s }] }
-              - { name: user, api-keys: [{ sha256: %s }] }
+              - { name: user, plan: free, api-keys: [{ sha256: %s }] }
             """
                     .formatted(Hashes.sha256("boss"), Hashes.sha256("user"));
 
@@ -91,6 +99,11 @@ final class PathSpellingsTest {
                 "/app%5Cadmin%5Cx          | user | 400 | a backslash separates segments on Windows",
                 "/app/%2Fadmin/x           | user | 400 | an empty segment that decoding makes",
                 "/app/.%2Fadmin/x          | user | 400 | a dot",
+                "/orders/All               | user | 400 | no plan opens that route to portal customers",
+                "/orders/all/              | user | 400 | the same with a slash",
+                "/orders/Other/            | user | /orders/Other/ | the plan's own paths",
+                "/club/Staff/x             | user | 400 | nor does the rule for their group",
+                "/rooms/Suite/             | user | /rooms/Suite/ | the route of a plan takes its other spellings",
                 "/app/Secret               | user | 403 | an exact path",
                 "/app/secret/              | user | 403 | a slash at its end",
                 "/app/secret//             | user | 403 | several",

@@ -1,12 +1,16 @@
 package io.weir.node.routing.decide;
 
+import io.weir.config.model.AccessRule;
+import io.weir.config.model.Consumer;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.browser.decide.BrowserPolicy;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A route's security properties for {@link PathGuards}.
@@ -14,31 +18,55 @@ import java.util.Set;
  * @param guards names of restricting policies; more is stricter
  * @param opens names of permitting policies (CORS); fewer is stricter
  * @param reading how its backends may normalize a path ({@link PathInterpretation}); -1 if it has none
+ * @param naming the guards that can name a portal customer, and so open the route to it
+ * @param needsNaming whether a portal customer is denied unless one of those names it
  */
-public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
+public record GuardedRoute(
+        Set<String> guards, Set<String> opens, int reading, Set<String> naming, boolean needsNaming) {
     private static final int NO_BACKEND = -1;
 
     public GuardedRoute {
         guards = Set.copyOf(guards);
         opens = Set.copyOf(opens);
+        naming = Set.copyOf(naming);
     }
 
     /** @param ignored path differences that the backends may ignore */
     public static GuardedRoute forwarding(Set<String> guards, Set<String> opens, Set<PathHandling.Aspect> ignored) {
         return new GuardedRoute(
-                guards, opens, ignored.stream().mapToInt(PathInterpretation::of).reduce(0, (a, b) -> a | b));
+                guards,
+                opens,
+                ignored.stream().mapToInt(PathInterpretation::of).reduce(0, (a, b) -> a | b),
+                Set.of(),
+                false);
     }
 
     /** For a route to which the gateway responds itself. */
     public static GuardedRoute local(Set<String> guards, Set<String> opens) {
-        return new GuardedRoute(guards, opens, NO_BACKEND);
+        return new GuardedRoute(guards, opens, NO_BACKEND, Set.of(), false);
+    }
+
+    /** @param hasPortal without one, a rule is taken to name customers only if it is that of a plan or has their group */
+    public GuardedRoute withCustomers(RouteDescription route, boolean hasPortal) {
+        Set<String> rules = route.policies(Policy.Authorize.class)
+                .filter(policy -> Policy.isImplied(policy.name())
+                        || policy.rule().has(new AccessRule.Group(Consumer.SIGNED_UP_GROUP)::equals)
+                        || hasPortal && policy.rule().requiresIdentity())
+                .map(Policy::name)
+                .collect(Collectors.toSet());
+        return new GuardedRoute(guards, opens, reading, rules, route.needsRuleForCustomers());
     }
 
     boolean hasBackend() {
         return reading != NO_BACKEND;
     }
 
-    /** Whether this route admits every request that {@code other} admits. */
+    /** Whether this route may deny a request that {@code other} admits. For portal customers, it can with fewer guards too. */
+    boolean isStricterThan(GuardedRoute other) {
+        return !isNoStricterThan(other) || needsNaming && !guards.containsAll(other.naming);
+    }
+
+    /** Whether {@code other} has all restrictions of this route. */
     boolean isNoStricterThan(GuardedRoute other) {
         return other.guards.containsAll(guards) && opens.containsAll(other.opens);
     }

@@ -104,7 +104,10 @@ public final class PathGuards {
             opens.retainAll(route.opens());
         }
         GuardedRoute strictest = GuardedRoute.local(guards, opens);
-        distinct.removeIf(route -> !route.hasBackend() || strictest.isNoStricterThan(route));
+        boolean anyNeedsNaming = distinct.stream().anyMatch(GuardedRoute::needsNaming);
+        distinct.removeIf(route -> !route.hasBackend()
+                || strictest.isNoStricterThan(route)
+                        && (!anyNeedsNaming || route.naming().isEmpty()));
         if (distinct.isEmpty()) {
             return;
         }
@@ -166,7 +169,7 @@ public final class PathGuards {
     }
 
     private static boolean isStricter(Set<GuardedRoute> others, GuardedRoute route) {
-        return others.stream().anyMatch(other -> !other.isNoStricterThan(route));
+        return others.stream().anyMatch(other -> other.isStricterThan(route));
     }
 
     /** The pattern's literal prefix under the most lenient interpretation. */
@@ -259,7 +262,7 @@ public final class PathGuards {
     }
 
     private boolean isStricter(int other, int route) {
-        return other != route && other >= 0 && other < routes.length && !routes[other].isNoStricterThan(routes[route]);
+        return other != route && other >= 0 && other < routes.length && routes[other].isStricterThan(routes[route]);
     }
 
     private boolean haveSameGuards(BitSet some) {
@@ -313,7 +316,9 @@ public final class PathGuards {
                     && !read.ties().get(other - routes.length).get(written)) {
                 return AMBIGUOUS;
             }
-            RouteTable table = isStricter(other, route) ? read.table() : contender(read, route, path, pathEnd, head);
+            RouteTable table = other != written && isStricter(other, route)
+                    ? read.table()
+                    : contender(read, route, path, pathEnd, head);
             if (table != null) {
                 other = table.match(path, start, pathEnd, head, captures);
                 boolean inPlace = (cues & ~(PathInterpretation.CASE | PathInterpretation.TRAILING_SLASH)) == 0;
