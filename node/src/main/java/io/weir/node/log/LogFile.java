@@ -40,7 +40,10 @@ final class LogFile implements RaftStore {
 
     private final LogDisk disk;
     private final NavigableMap<Long, RaftWire.Entry> entries = new TreeMap<>();
-    private final Map<Integer, RaftWire.Chunk> arriving = new TreeMap<>();
+
+    /** The chunks of incomplete snapshots, by index and number. The node may take its own while one of the leader arrives. */
+    private final NavigableMap<Long, Map<Integer, RaftWire.Chunk>> arriving = new TreeMap<>();
+
     private final List<Write> unsynced = new ArrayList<>();
     private Identity identity;
     private Term term = new Term(0, null);
@@ -225,8 +228,8 @@ final class LogFile implements RaftStore {
                 gaps.accept(file.size);
             }
         }
-        if (file.snapshot.isEmpty()) {
-            file.snapshot = List.copyOf(file.arriving.values());
+        if (file.snapshot.isEmpty() && !file.arriving.isEmpty()) {
+            file.snapshot = List.copyOf(file.arriving.lastEntry().getValue().values());
         }
         return file;
     }
@@ -447,13 +450,13 @@ final class LogFile implements RaftStore {
 
     /** Returns whether the snapshot is complete, and has taken the place of the entries before it. */
     private boolean collect(RaftWire.Chunk chunk) {
-        arriving.values().removeIf(other -> other.index() != chunk.index());
-        arriving.put(chunk.number(), chunk);
-        if (arriving.size() < chunk.count()) {
+        Map<Integer, RaftWire.Chunk> chunks = arriving.computeIfAbsent(chunk.index(), any -> new TreeMap<>());
+        chunks.put(chunk.number(), chunk);
+        if (chunks.size() < chunk.count()) {
             return false;
         }
-        snapshot = List.copyOf(arriving.values());
-        arriving.clear();
+        snapshot = List.copyOf(chunks.values());
+        arriving.headMap(chunk.index(), true).clear();
         latest = null;
         RaftWire.Entry own = entries.get(chunk.index());
         // Later entries belong to another leader's history, unless this one matches.
@@ -493,7 +496,7 @@ final class LogFile implements RaftStore {
 
     @Override
     public void deleteSnapshotChunks(long index, int count) {
-        arriving.values().removeIf(chunk -> chunk.index() == index);
+        arriving.remove(index);
     }
 
     @Override

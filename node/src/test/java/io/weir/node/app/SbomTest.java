@@ -131,6 +131,7 @@ class SbomTest {
         mavenBom.withArrayProperty("components")
                 .addObject()
                 .put("bom-ref", jar.getFileName().toString())
+                .put("name", jar.getFileName().toString().replaceFirst("-\\d.*", ""))
                 .putArray("hashes")
                 .addObject()
                 .put("content", HexFormat.of().formatHex(hash));

@@ -1,5 +1,8 @@
 package io.weir.node.audit;
 
+import java.util.Map;
+import io.weir.node.backup.TablePage;
+import io.weir.node.log.Row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(ClusterSlot.class)
 class ProcessAuditUpdateTest {
     private static final String DOCUMENT = "weir: 1\nlisteners: [{ name: public, address: '127.0.0.1:@PORT@' }]";
-    private static final String ROWS = "{\"rows\"";
+    private static final String NEW_BACKUP = "{\"head\":{\"format\":2}}\n{\"end\":true}";
+
+    /** Makes the table of consumers large enough for a file. */
+    private static final String PADDING = "x".repeat(250);
 
     @TempDir
     private Path folder;
@@ -50,11 +56,20 @@ class ProcessAuditUpdateTest {
             assertThat(TestCli.run(cluster, folder, folder.resolve("first/admin-token"), 0, "doctor --verify"))
                     .containsPattern("node-0 +log +ok")
                     .containsPattern("node-1 +all +skipped");
-            assertThat(cluster.get(0, "/v1/status")).contains("tables without checksums: consumers");
+            Await.until(
+                    () -> "a table of the old format",
+                    () -> cluster.get(0, "/v1/status").contains("tables without checksums: consumers"));
+            ofOldNode = backup(cluster, 1);
+            assertThat(backup(cluster, 0)).startsWith("{\"head\":{\"format\":1,");
+            assertThat(cluster.post(0, "/v1/restore", NEW_BACKUP, cluster.token()).body()).contains("older-nodes");
 
             cluster.update(1);
             change(cluster, 1, "after");
             Await.until(() -> "a file on both nodes", () -> hasFile(0) && hasFile(1));
+            Await.until(
+                    () -> "checksums",
+                    () -> !cluster.get(0, "/v1/status").contains("tables without checksums"));
+            assertThat(cluster.get(1, "/v1/consumers/before0")).contains(PADDING);
             assertThat(entries(cluster, 0)).containsAll(entries);
             assertThat(entries(cluster, 1)).containsAll(entries);
             assertThat(backup(cluster, 0))
@@ -63,14 +78,9 @@ class ProcessAuditUpdateTest {
                             .toList())
                     .doesNotContain(AuditRows.TABLE);
 
-            cluster.update(1, old);
-            ofOldNode = backup(cluster, 1);
-            assertThat(ofOldNode).contains(AuditRows.TABLE);
-            assertThat(entries(cluster, 0)).containsAll(entries);
         }
         try (ProcessCluster cluster = ProcessCluster.start(folder.resolve("second"), 1, DOCUMENT)) {
-            String rows =
-                    ofOldNode.lines().filter(line -> line.startsWith(ROWS)).collect(Collectors.joining("\n"));
+            String rows = asRows(ofOldNode);
             assertThat(cluster.post(0, "/v1/restore/rows", rows, cluster.token())
                             .statusCode())
                     .isEqualTo(200);
@@ -83,10 +93,23 @@ class ProcessAuditUpdateTest {
             String path = "/v1/consumers/" + prefix + i;
             Await.until(
                     () -> path,
-                    () -> cluster.send(node, "PUT", path, "application/json", "{}")
+                    () -> cluster.send(node, "PUT", path, "application/json", "{\"metadata\": {\"note\": \"" + PADDING + "\"}}")
                                     .statusCode()
                             < 300);
         }
+    }
+
+    /** As a node has them in its backup that has returned to 0.4.0 after the move. */
+    private static String asRows(String backup) throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        List<Row> rows = new ArrayList<>();
+        for (String line : backup.lines().toList()) {
+            JsonNode entry = json.readTree(line).path("entry");
+            if (entry.path("set").asText().equals(AuditRows.SET)) {
+                rows.addAll(AuditRows.of(entry.path("id").asText(), entry.path("text").asText(), AuditRows.Kind.OTHER));
+            }
+        }
+        return json.writeValueAsString(Map.of("rows", new TablePage(AuditRows.TABLE, Row.NONE, Row.NONE, Row.pack(rows))));
     }
 
     private static String backup(ProcessCluster cluster, int node) {

@@ -77,13 +77,13 @@ class ProcessBackupTest {
         try (TestBackend receiver = TestBackend.answering(request -> accepts.get() && accepted.add(request.body())
                 ? TestBackend.ok("")
                 : "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n")) {
-            String document = "weir: 1\nwebhooks: [{ name: billing, url: 'http://%s/', secret: 'file:%s/secret' }]\n"
+            String document = EMPTY + "\nwebhooks: [{ name: billing, url: 'http://%s/', secret: 'file:%s/secret' }]\n"
                     .formatted(receiver.address(), folder);
             String file;
             try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, document)) {
                 first.send(0, "PUT", "/v1/consumers/waiting", "application/json", "{}");
                 receiver.request();
-                assertThat(first.tryPut(0, document + schedule.formatted("/not-mounted", folder))
+                assertThat(first.tryPut(0, first.document(document + schedule.formatted("/not-mounted", folder)))
                                 .body())
                         .contains("backup daily: /not-mounted is not a folder");
                 first.configure(document + schedule.formatted(saved, folder));

@@ -158,7 +158,7 @@ class ProcessConsumersTest {
         cluster.startAgain(CORE);
         cluster.startAgain(EDGE);
 
-        assertThat(cluster.node(EDGE).output()).contains("the table consumers has been fetched");
+        assertThat(cluster.node(EDGE).output()).contains("of the table consumers have been fetched");
         assertThat(who(EDGE, "X-Key: key-1")).isEqualTo("c-1 - -");
         assertThat(who(CORE, "X-Key: key-11999")).isEqualTo("c-11999 - -");
     }

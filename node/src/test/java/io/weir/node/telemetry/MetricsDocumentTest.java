@@ -1,5 +1,6 @@
 package io.weir.node.telemetry;
 
+import io.weir.node.backup.ScheduledBackups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings;
@@ -79,6 +80,14 @@ class MetricsDocumentTest {
             SentMessages.of(system).registerMetrics(metrics);
             Voters.get(system).registerMetrics(metrics);
             new ClusterStorage(system, new LocalCalls("a"), folder).registerMetrics(metrics);
+            new ScheduledBackups(
+                            system,
+                            snapshots,
+                            LocalSecrets.NO_CLUSTER,
+                            new OutboundCalls()::send,
+                            folder,
+                            InstantSource.system())
+                    .registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
             new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system()).registerMetrics(metrics);
