@@ -31,7 +31,7 @@ class VoterPlanTest {
             a b c:away c2:new                | REMOVE c
             a b c:away c2                    | REMOVE c
             a b c c2:away                    | none
-            a b c:gone d:new                 | REMOVE c
+            a b c:gone d:new                 | RETIRE c
             a b:new:undecided                | none
             a b c:away d:new:for-c           | REMOVE c
             a b c d:new:for-c                | ADMIT d
