@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.microraft.model.log.SnapshotChunk;
 import io.weir.node.support.DamagedException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,6 +87,20 @@ class LogFileTest {
         disk.mark = mark;
         disk.bytes = oldFile;
         assertThatIOException().isThrownBy(() -> open(disk)).withMessageContaining("is an old copy");
+    }
+
+    @Test
+    void aSnapshotOfItsOwnKeepsTheArrivingChunksOfALaterOne() throws IOException {
+        LogFile file = found(disk);
+        List<?> chunks =
+                (List<?>) file.restore(failure -> {}).getSnapshotEntry().getOperation();
+        RaftWire.Chunk any = RaftWire.Chunk.of((SnapshotChunk) chunks.get(0));
+
+        file.persistSnapshotChunk(new RaftWire.Chunk(9, 1, 0, 2, any.group(), any.piece()).model());
+        file.persistSnapshotChunk(new RaftWire.Chunk(5, 1, 0, 1, any.group(), any.piece()).model());
+        file.persistSnapshotChunk(new RaftWire.Chunk(9, 1, 1, 2, any.group(), any.piece()).model());
+
+        assertThat(open(disk).snapshotIndex()).isEqualTo(9);
     }
 
     @Test

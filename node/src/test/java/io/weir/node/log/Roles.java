@@ -33,7 +33,9 @@ final class Roles {
         seating.observe(
                 Optional.of(machine.status()),
                 nodes(other -> run.fellows().contains(other.run().incarnation)),
-                nodes(other -> !other.core && other.run().hasHome() && world.connects(other, machine)),
+                // As in Members, a promoted node is listed as an edge node until it has joined the core nodes.
+                nodes(other ->
+                        !other.run().presence().member() && other.run().hasHome() && world.connects(other, machine)),
                 now);
         if (!machine.leads()) {
             return;
