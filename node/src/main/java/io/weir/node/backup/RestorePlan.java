@@ -26,6 +26,7 @@ final class RestorePlan {
 
     /** These describe the running nodes, expire within minutes, or are read again from their source. */
     private static final Set<String> TRANSIENT = Set.of(
+            "absent",
             "backend-tokens",
             "cut-off",
             "dns",
