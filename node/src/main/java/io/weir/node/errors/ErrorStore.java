@@ -28,7 +28,8 @@ final class ErrorStore {
     static final int MAX_FAILURES = 400;
     static final int MAX_REJECTIONS = 200;
     private static final Duration KEEP = Duration.ofDays(30);
-    private static final String DIGITS = "0123456789abcdef";
+    private static final List<Character> DIGITS =
+            "0123456789abcdef".chars().mapToObj(digit -> (char) digit).toList();
     private static final int PAGE = 25;
 
     /** Keeps a page below the size of a reply. */
@@ -74,7 +75,7 @@ final class ErrorStore {
 
     void load(long nowMillis) throws IOException {
         boolean damaged = false;
-        for (char digit : DIGITS.toCharArray()) {
+        for (char digit : DIGITS) {
             try {
                 RecordFiles.read(file(folder, digit), Saved.class).ifPresent(saved -> {
                     origin = saved.node().equals(node) ? saved.origin() : origin;
@@ -99,7 +100,7 @@ final class ErrorStore {
     }
 
     private void saveAll() throws IOException {
-        DIGITS.chars().forEach(digit -> unsaved.add((char) digit));
+        unsaved.addAll(DIGITS);
         save();
     }
 
@@ -122,7 +123,7 @@ final class ErrorStore {
     /** Returns whether all files are intact. */
     static boolean verify(Path folder, FileCheck check) throws IOException {
         boolean intact = true;
-        for (char digit : DIGITS.toCharArray()) {
+        for (char digit : DIGITS) {
             intact &= check.read(file(folder, digit), () -> RecordFiles.read(file(folder, digit), Saved.class));
         }
         return intact;

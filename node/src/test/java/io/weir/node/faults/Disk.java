@@ -86,7 +86,7 @@ final class Disk {
         for (int count = 1 + random.nextInt(3); count > 0; count--) {
             String wanted = List.of("log/entries", "log-synced", "tables/.*", "tables/.*\\.sst", ".*", ".*")
                     .get(random.nextInt(6));
-            Damage damage = Damage.values()[random.nextInt(Damage.values().length)];
+            Damage damage = List.of(Damage.values()).get(random.nextInt(Damage.values().length));
             double where = random.nextInt(3) == 0 ? 1 : random.nextDouble();
             int choice = random.nextInt(1 << 20);
             List<Path> files = files(".*/" + wanted);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -183,7 +184,8 @@ class DamagedFilesTest {
                 .hasSize(2 * ROWS);
 
         Path largest = files.keySet().stream()
-                .filter(file -> file.toString().matches(".*consumers.*sst") && files.get(file).length > 20_000)
+                .filter(file -> file.toString().matches(".*consumers.*sst")
+                        && Objects.requireNonNull(files.get(file)).length > 20_000)
                 .findFirst()
                 .orElseThrow();
         Map<String, String> withoutBlock =
