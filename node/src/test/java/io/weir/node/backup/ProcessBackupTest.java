@@ -82,7 +82,7 @@ class ProcessBackupTest {
             String file;
             try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, document)) {
                 first.send(0, "PUT", "/v1/consumers/waiting", "application/json", "{}");
-                receiver.request();
+                Await.until(() -> "an attempt", () -> !receiver.requests().isEmpty());
                 assertThat(first.tryPut(0, first.document(document + schedule.formatted("/not-mounted", folder)))
                                 .body())
                         .contains("backup daily: /not-mounted is not a folder");

@@ -22,6 +22,6 @@ class ProcessFaultsTest {
 
     @Test
     void shortSchedule() throws Exception {
-        Experiment.run("short-schedule", "14", "1");
+        Experiment.run("short-schedule", "130", "1");
     }
 }
