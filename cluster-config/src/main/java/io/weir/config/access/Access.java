@@ -93,9 +93,17 @@ public final class Access {
         return route.route()
                         .filter(own -> own.files().isPresent() || own.target().isPresent())
                         .isEmpty()
-                && route.branches().stream()
-                        .allMatch(branch ->
-                                branch.action() instanceof Route.Action.Respond fixed && fixed.status() >= 400);
+                && drawn(route)
+                        .allMatch(action -> action instanceof Route.Action.Respond fixed && fixed.status() >= 400);
+    }
+
+    /** What can happen to its requests: a split has no branch with the weight 0. */
+    static Stream<Route.Action> drawn(RouteDescription route) {
+        return route.action() instanceof Route.Action.Split split
+                ? split.branches().stream()
+                        .filter(branch -> branch.weight() > 0)
+                        .map(branch -> branch.route().action())
+                : Stream.of(route.action());
     }
 
     private static boolean decides(Policy policy) {

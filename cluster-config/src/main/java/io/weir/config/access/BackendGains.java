@@ -82,21 +82,17 @@ final class BackendGains {
         return byServer.getOrDefault(server, Set.of()).stream();
     }
 
-    /** Without those that have the weight 0. */
+    /** Without those that have the weight or share 0. */
     private static List<Upstream> used(RouteDescription route, Map<String, Upstream> all) {
         Set<String> names = new LinkedHashSet<>(route.chosenUpstreams());
-        List<Route.Action> actions = route.action() instanceof Route.Action.Split split
-                ? split.branches().stream()
-                        .filter(branch -> branch.weight() > 0)
-                        .map(branch -> branch.route().action())
-                        .toList()
-                : List.of(route.action());
-        for (Route.Action action : actions) {
+        for (Route.Action action : Access.drawn(route).toList()) {
             if (action instanceof Route.Action.Forward forward) {
                 forward.targets().stream()
                         .filter(target -> target.weight() > 0)
                         .forEach(target -> names.add(target.upstream()));
-                forward.mirrors().forEach(mirror -> names.add(mirror.upstream()));
+                forward.mirrors().stream()
+                        .filter(mirror -> mirror.share() > 0)
+                        .forEach(mirror -> names.add(mirror.upstream()));
             }
         }
         return names.stream().flatMap(name -> Stream.ofNullable(all.get(name))).toList();

@@ -32,12 +32,7 @@ public final class Bypasses {
                         .findFirst()
                         .ifPresent(other -> lines.add(route.label() + ": its backend gets " + mapping.sent + " as "
                                 + mapping.received + ", so clients can avoid the access rules of " + other.label()
-                                + "; add a route with those rules for " + mapping.sent
-                                + other.match()
-                                        .path()
-                                        .substring(Math.min(
-                                                mapping.received.length(),
-                                                other.match().path().length()))));
+                                + "; " + remedy(other, mapping)));
                 if (route.version().isPresent()) {
                     route.version().get().api().policies().stream()
                             .filter(name -> route.policies(Policy.Authorize.class)
@@ -52,14 +47,25 @@ public final class Bypasses {
         return lines;
     }
 
+    private static String remedy(RouteDescription avoided, Mapping mapping) {
+        String path = avoided.match().path();
+        String rest = path.substring(Math.min(mapping.received.length(), path.length()));
+        return rest.equals("**")
+                ? "give it those rules too"
+                : "add a route with those rules for " + mapping.sent + rest;
+    }
+
     private static boolean isAvoided(
             RouteDescription other, RouteDescription route, Mapping mapping, Access access, RoutePaths paths) {
         String sent = mapping.sent + RoutePaths.prefix(other.match()).substring(mapping.received.length());
-        // The version that the backend has may have other rules than an adapted one, on purpose.
-        return other.version().isEmpty()
+        // The version that the backend has may take other credentials than an adapted one, on purpose.
+        return (other.version().isEmpty()
+                        || !route.policies()
+                                .containsAll(
+                                        other.policies(Policy.Authorize.class).toList())
+                        || !route.has(Policy.Authenticate.class))
                 && mapping(other).isEmpty()
                 && other.upstreams().stream().anyMatch(route.upstreams()::contains)
-                && !other.match().path().equals(mapping.received + "**")
                 && access.grants(route).stream().anyMatch(grant -> grant.without(access.grants(other).stream()
                                 .map(Grant::withoutPlace)
                                 .toList())

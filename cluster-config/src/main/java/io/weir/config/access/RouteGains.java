@@ -55,7 +55,7 @@ final class RouteGains {
                 gone.remove(renamed.name());
             }
         }
-        vacated.addAll(gone.values());
+        gone.values().forEach(route -> vacated.add(withDefaultPaths(route)));
     }
 
     private void compare(RouteDescription route, BackendGains backends) {
@@ -73,7 +73,26 @@ final class RouteGains {
         }
         if (moved && !(isWithin(former, route) && isAtLeastAsOpen(route.match(), former.match()))) {
             vacated.add(former);
+        } else if (isDefaultByPath(former) && !isDefaultByPath(route)) {
+            vacated.add(withDefaultPaths(former));
         }
+    }
+
+    private static boolean isDefaultByPath(RouteDescription route) {
+        return route.version()
+                .filter(version ->
+                        version.own().isDefault() && version.api().versioning().by() == Api.By.PATH)
+                .isPresent();
+    }
+
+    /** The default version of an API also gets the paths that name no version. */
+    private static RouteDescription withDefaultPaths(RouteDescription route) {
+        if (!isDefaultByPath(route)) {
+            return route;
+        }
+        Api api = route.version().orElseThrow().api();
+        return new RouteDescription(
+                route.name(), api.match(api.basePath()), route.policies(), route.route(), route.version());
     }
 
     /** All that decides which route gets a request, except the hosts and what is a condition of grants. */
@@ -152,7 +171,9 @@ final class RouteGains {
 
     private void compareSuccessors() {
         if (!vacated.isEmpty()) {
-            RoutePaths paths = new RoutePaths(gains.after.routes());
+            RoutePaths paths = new RoutePaths(gains.after.routes().stream()
+                    .map(RouteGains::withDefaultPaths)
+                    .toList());
             for (RouteDescription former : vacated) {
                 paths.successorsOf(former).stream()
                         .filter(route -> !formers.getOrDefault(route.name(), route)

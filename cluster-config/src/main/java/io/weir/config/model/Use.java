@@ -4,7 +4,7 @@ package io.weir.config.model;
  * What a policy or a route does with one part of a request.
  *
  * @param owner for messages, such as the name of a policy in quotes
- * @param name of the header or parameter; empty for other parts
+ * @param name of the header or parameter; empty for other parts, and for any header
  */
 public record Use(String owner, Step step, Role role, Part part, String name) {
     public enum Role {
@@ -33,7 +33,7 @@ public record Use(String owner, Step step, Role role, Part part, String name) {
     public boolean hasSamePart(Use other) {
         return part == other.part
                 && (part == Part.HEADER || part == Part.HEADER_ORIGIN
-                        ? name.replace('_', '-').equalsIgnoreCase(other.name.replace('_', '-'))
+                        ? name.isEmpty() || name.replace('_', '-').equalsIgnoreCase(other.name.replace('_', '-'))
                         : name.equals(other.name));
     }
 }

@@ -54,6 +54,11 @@ public final class Uses {
         return writes(Part.HEADER, headers);
     }
 
+    /** As {@link #vouchesFor}, if only another server knows their names. So a conflict is only a warning. */
+    public Uses vouchesForUnknownHeaders() {
+        return add(Role.CHOOSES_BY, Part.HEADER_ORIGIN, "");
+    }
+
     /** Counts by these keys. */
     public Uses judges(List<RequestKey> keys) {
         keys.forEach(key -> key(Role.JUDGES, key));

@@ -161,7 +161,8 @@ public final class Conflicts {
                                 + " after " + read.owner() + " has read it, so the client's value counts there";
                     case HEADER_ORIGIN ->
                         " fills the header " + write.name() + " from the request after " + read.owner()
-                                + " has set it, so a client can choose it";
+                                + (read.name().isEmpty() ? " may have set it" : " has set it")
+                                + ", so a client can choose it";
                     case BODY -> " changes the body after " + read.owner() + " has judged it";
                     case BODY_FORMAT ->
                         " decodes the body after " + read.owner() + " has judged it, so a client can hide its content";

@@ -417,6 +417,58 @@ class AccessTest {
     }
 
     @Test
+    void aRewriteOntoAWholeGuardedPrefixGetsAWarning() {
+        String routes = edited(
+                "  - {name: site",
+                "  - {name: old, match: {path: /old/**}, policies: [key], path-rewrite: {prefix: /old, replacement: /orders/admin}, to: app}\n  - {name: site");
+        String api = BASE
+                + "apis: [{name: o, path: /o, versions: [{name: v1, policies: [key], adapt: {from: v2}}, {name: v2, policies: [%s], to: app}]}]\n";
+
+        for (String text : List.of(routes, api.formatted("key, staff"))) {
+            assertThat(Warnings.of(read(text))).anyMatch(line -> line.endsWith("give it those rules too"));
+        }
+        assertThat(Warnings.of(read(api.formatted("token"))))
+                .noneMatch(line -> line.contains("avoid the access rules"));
+    }
+
+    @Test
+    void aHeaderThatIsFilledAfterExtAuthzGetsAWarning() {
+        String api = BASE
+                + "apis: [{name: o, path: /o, policies: [server], versions: [{name: v2, to: app},"
+                + " {name: v1, adapt: {from: v2, request: [{move: {from: 'query:team', to: 'header:X-Team'}}]}}]}]\n";
+
+        assertThat(Warnings.of(read(api)))
+                .anyMatch(line -> line.contains("X-Team from the request after \"server\" may have set it"));
+    }
+
+    @Test
+    void theDefaultVersionGetsThePathsThatNameNoVersion() {
+        String second = ", {name: v2, to: web, policies: [staff]}";
+        String api = BASE + "apis: [{name: o, path: /o, policies: [key], versions: [{name: v1, to: web, default: true}"
+                + second + "]}]\n";
+
+        assertThat(effects(api, api.replace(second, "")).newAccess())
+                .extracting(Gain::text)
+                .containsExactly(
+                        "route o/v1: consumers outside the group staff, with an API key (it gets requests of the route o/v2)");
+        assertThat(effects(api, api.replace(", default: true", "")).newAccess())
+                .extracting(Gain::text)
+                .containsExactly("route site: anyone (it gets requests of the route o/v1)");
+    }
+
+    @Test
+    void whatHadNoShareCanBeAGain() {
+        assertThat(gainsWith(
+                        "- {name: beta, match: {path: /b}, to: [{respond: {status: 403}, weight: 9}, {upstream: web, weight: 0}]}",
+                        "weight: 0",
+                        "weight: 1"))
+                .containsExactly("route beta: anyone");
+        assertThat(gainsWith(
+                        "- {name: copy, match: {path: /c}, to: web, mirror: [{to: app, share: 0%}]}", "0%", "100%"))
+                .containsExactly("route copy: anyone (the route now leads to the upstream app)");
+    }
+
+    @Test
     void removingAPlanOpensItsRoutesToOthers() {
         assertThat(effects(BASE + "plans: [{name: pro, routes: [chat]}]\n", BASE)
                         .newAccess())

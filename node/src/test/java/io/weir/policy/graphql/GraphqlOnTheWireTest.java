@@ -144,6 +144,15 @@ final class GraphqlOnTheWireTest {
     }
 
     @Test
+    void aBodyOfAGetIsRefused() {
+        talk(LIMITS, (client, backend) -> {
+            client.send(post("application/json", "{\"variables\":{\"n\":1000000}}")
+                    .replace("POST /graphql", "GET /graphql?query=%7Ba%7D"));
+            assertThat(client.answer().problem()).isEqualTo("graphql-request");
+        });
+    }
+
+    @Test
     void aWebSocketWouldGoRoundTheLimits() {
         talk(LIMITS, (client, backend) -> {
             client.send(WireMessage.lines(

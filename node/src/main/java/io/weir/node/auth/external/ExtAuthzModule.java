@@ -20,6 +20,7 @@ public final class ExtAuthzModule implements PolicyModule {
                         Rule.GUARDS)
                 .checkRoutes(ExtAuthzModule::check)
                 .uses((policy, uses) -> {
+                    uses.at(Stage.AUTHORIZE).vouchesForUnknownHeaders();
                     if (policy.maxBodyBytes() > 0) {
                         uses.at(Stage.AUTHORIZE)
                                 .judges(Use.Part.BODY_FORMAT)

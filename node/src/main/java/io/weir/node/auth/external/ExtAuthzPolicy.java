@@ -30,7 +30,7 @@ public record ExtAuthzPolicy(
 
     @Override
     public List<Admission> admissions() {
-        Admission allowed = new Admission(upstream + " allows it", context);
+        Admission allowed = new Admission(upstream + " allows it", List.of(context, maxBodyBytes > 0));
         return admitsWhenDown ? List.of(allowed, new Admission(upstream + " is down", "")) : List.of(allowed);
     }
 }

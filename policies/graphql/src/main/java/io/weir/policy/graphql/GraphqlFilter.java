@@ -70,6 +70,9 @@ public final class GraphqlFilter implements Filter {
             }
             QueryMembers members = new QueryMembers(head.text(head.queryStart(), head.queryEnd()), json);
             if (head.method() == Method.GET) {
+                if (exchange.body().length() != 0) {
+                    throw GraphqlRejection.request("A GET request must not have a body");
+                }
                 return examine(exchange, () -> List.of(GraphqlRequest.of(members)), true);
             }
             checkPost(exchange, members);
