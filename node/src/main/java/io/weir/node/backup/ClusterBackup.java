@@ -59,6 +59,7 @@ public final class ClusterBackup implements BackupService {
     static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
     private static final int ATTEMPTS = 3;
+    private static final long PAUSE_AGAIN_NANOS = ScheduledBackups.PAUSE.toNanos() / 5;
     static final String REPEAT = "A part of the backup may have been restored; repeat the restore.";
 
     private final ActorSystem<?> system;
@@ -69,6 +70,7 @@ public final class ClusterBackup implements BackupService {
     private final Sealer sealer;
     private final Executor blocking;
     private final TableBackup tables;
+    private volatile long pausedNanos = System.nanoTime() - PAUSE_AGAIN_NANOS;
 
     public ClusterBackup(
             ActorSystem<?> system,
@@ -103,6 +105,12 @@ public final class ClusterBackup implements BackupService {
 
     @Override
     public CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
+        if (!dryRun
+                && !config.newest().document().backups().isEmpty()
+                && System.nanoTime() - pausedNanos > PAUSE_AGAIN_NANOS) {
+            pausedNanos = System.nanoTime();
+            log.publish(Command.of(List.of(ScheduledBackups.pause(Instant.now()))));
+        }
         return tables.restore(page, dryRun);
     }
 
@@ -220,7 +228,11 @@ public final class ClusterBackup implements BackupService {
             if (dryRun) {
                 return propose().thenApply(outcome -> report(accepted(outcome), List.of()));
             }
-            return write(Command.of(plan.beforeRevision))
+            List<Change> first = new ArrayList<>(plan.beforeRevision);
+            if (next.filter(wanted -> !wanted.document().backups().isEmpty()).isPresent()) {
+                first.add(ScheduledBackups.pause(Instant.now()));
+            }
+            return write(Command.of(first))
                     .thenCompose(done -> proposeUntilKnown(ATTEMPTS))
                     .thenCompose(outcome -> outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Unknown
                             ? CompletableFuture.completedFuture(outcome)

@@ -38,6 +38,7 @@ final class RestorePlan {
             "registrations",
             Outbox.SIGNAL,
             ScheduledBackups.SET,
+            ScheduledBackups.RESTORES,
             QuotaRows.GRANTS);
 
     /** Only missing entries are added: renewed certificates, issued cookies, current alerts and what has happened since stay. */

@@ -5,6 +5,7 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.log.Change;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.Daemons;
@@ -40,6 +41,12 @@ public final class ScheduledBackups {
     /** The {@link ScheduleState} of each schedule, by its name. */
     static final String SET = "backup-schedules";
 
+    /** Has the end of the {@link #pause}, in seconds since 1970. */
+    static final String RESTORES = "restores";
+
+    static final Duration PAUSE = Duration.ofSeconds(20);
+
+    private static final String UNTIL = "until";
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -50,6 +57,7 @@ public final class ScheduledBackups {
     private final Path temporary;
     private final InstantSource clock;
     private final ConditionalEntries states;
+    private final ConditionalEntries restores;
 
     /** Those that a new revision has changed are tried at once, since it may have removed the cause. */
     private final Set<BackupSchedule> failed = ConcurrentHashMap.newKeySet();
@@ -69,6 +77,18 @@ public final class ScheduledBackups {
         this.temporary = temporary;
         this.clock = clock;
         states = ConditionalEntries.start(system, SET);
+        restores = ConditionalEntries.start(system, RESTORES);
+    }
+
+    /** A restore consists of many requests. It repeats this while it runs, so that no backup has a part of it. */
+    static Change pause(Instant now) {
+        return Change.put(RESTORES, UNTIL, Long.toString(now.plus(PAUSE).getEpochSecond()));
+    }
+
+    /** A clock that was far ahead must not stop the backups. */
+    private boolean isPaused() {
+        long left = Long.parseLong(restores.local().getOrDefault(UNTIL, "0")) - now();
+        return left > 0 && left < 10 * PAUSE.toSeconds();
     }
 
     /**
@@ -176,7 +196,7 @@ public final class ScheduledBackups {
             }
             try {
                 states.catchUp().toCompletableFuture().join();
-                return !isCurrent.getAsBoolean() || advance(schedules());
+                return !isCurrent.getAsBoolean() || isPaused() || advance(schedules());
             } catch (CompletionException e) {
                 LOG.debug("backups wait for a majority", e);
                 return true;

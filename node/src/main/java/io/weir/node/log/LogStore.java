@@ -108,6 +108,12 @@ final class LogStore {
 
     /** See {@link LogFile#verify}. */
     Optional<String> verify() throws IOException {
+        if (voter == null && !damage.isEmpty()) {
+            return Optional.of(damage);
+        }
+        if (voter == null && !failure.isEmpty()) {
+            throw new IOException(disk + " cannot be used: " + failure);
+        }
         return file == null || voter == null ? Optional.empty() : file.verify();
     }
 

@@ -56,9 +56,11 @@ final class RocksFile implements TableFile {
 
         static final Options CACHED = options(cached(new LRUCache(CACHE_BYTES)));
 
-        /** Requests read these tables. Mapped files need neither a system call nor the lock of a cache. */
-        static final Options MAPPED =
-                options(new BlockBasedTableConfig().setNoBlockCache(true)).setAllowMmapReads(true);
+        /**
+         * Requests read these tables, so they do without the locks of a cache. Their indexes and filters stay in memory. The files must
+         * not be mapped: a mapped filter is verified only once, and a read error would end the process.
+         */
+        static final Options UNCACHED = options(new BlockBasedTableConfig().setNoBlockCache(true));
 
         /** Opens each file when it is needed, so that one damaged file does not hide the others. */
         static final Options LENIENT =
@@ -123,11 +125,11 @@ final class RocksFile implements TableFile {
     /** @param writable otherwise nothing in the folder changes. If so, a missing database is created */
     static RocksFile open(String table, Path folder, boolean writable) throws IOException {
         load();
-        boolean mapped = !table.startsWith(Change.UNFOLLOWED) && !Table.isArchive(table);
+        boolean ofRequests = !table.startsWith(Change.UNFOLLOWED) && !Table.isArchive(table);
         if (writable) {
             PrivateFiles.createFolder(folder);
         }
-        return open(folder, mapped ? Library.MAPPED : Library.CACHED, writable);
+        return open(folder, ofRequests ? Library.UNCACHED : Library.CACHED, writable);
     }
 
     private static RocksFile open(Path folder, Options options, boolean writable) throws IOException {
@@ -144,7 +146,7 @@ final class RocksFile implements TableFile {
         }
     }
 
-    /** Reads all of a database that nothing writes to, and returns its position. It maps nothing, since a short file would end the process. */
+    /** Reads all of a database that nothing writes to, and returns its position. */
     static Position verify(Path folder) throws IOException {
         load();
         RocksFile file = open(folder, Library.CACHED, false);

@@ -77,8 +77,9 @@ class ProcessBackupTest {
         try (TestBackend receiver = TestBackend.answering(request -> accepts.get() && accepted.add(request.body())
                 ? TestBackend.ok("")
                 : "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n")) {
-            String document = EMPTY + "\nwebhooks: [{ name: billing, url: 'http://%s/', secret: 'file:%s/secret' }]\n"
-                    .formatted(receiver.address(), folder);
+            String document = EMPTY
+                    + "\nwebhooks: [{ name: billing, url: 'http://%s/', secret: 'file:%s/secret' }]\n"
+                            .formatted(receiver.address(), folder);
             String file;
             try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, document)) {
                 first.send(0, "PUT", "/v1/consumers/waiting", "application/json", "{}");
@@ -104,6 +105,9 @@ class ProcessBackupTest {
                 assertThat(second.get(0, "/v1/consumer-events")).contains("waiting", "later");
                 String own = awaitBackup(second);
                 assertThat(new FolderStore(saved).list("")).hasSize(2);
+                assertThat(weir(second, 0, "restore --dry-run " + own))
+                        .as("the schedule has waited for the end of the restore")
+                        .doesNotContain("stored consumer");
 
                 Files.write(Path.of(own), Arrays.copyOf(Files.readAllBytes(Path.of(own)), 500));
                 assertThat(weir(second, 2, "backup --verify " + own)).contains("damaged");

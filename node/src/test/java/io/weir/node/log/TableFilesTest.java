@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.Folders;
 import io.weir.node.support.Quarantine;
+import io.weir.node.testkit.Damage;
 import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TableFilesTest {
@@ -97,6 +100,39 @@ class TableFilesTest {
         assertThat(Row.pack(copy.sorted())).isEqualTo(expected);
         assertThat(copy.bytes()).isEqualTo(layer.bytes());
         assertThat(layer.pages().stream().mapToLong(page -> page.length).sum()).isLessThan(3 * layer.bytes());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void damageToAnOpenTableNeverBringsAnEarlierRowBack(Damage damage) throws IOException {
+        TableFiles files = open("a");
+        files.useChecksums();
+        TableDisk.Base base = files.create(NAME);
+        List<Row> earlier = IntStream.range(0, 5_000)
+                .mapToObj(i -> new Row(ByteBuffer.allocate(4).putInt(i).array(), new byte[] {1}))
+                .toList();
+        base.merge(earlier, new Position(HISTORY, 1));
+        base.merge(
+                earlier.stream().map(row -> new Row(row.key(), new byte[] {2})).toList(), new Position(HISTORY, 2));
+        Path newest;
+        try (Stream<Path> all = Files.walk(folder)) {
+            newest = all.filter(file -> file.toString().endsWith(".sst"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+        byte[] intact = Files.readAllBytes(newest);
+
+        for (int at = 0; at < intact.length; at += 2_000) {
+            damage.inflict(newest, at);
+            for (int i = 0; i < earlier.size(); i += 25) {
+                try {
+                    assertThat(base.get(earlier.get(i).key())).containsExactly(2);
+                } catch (UncheckedIOException e) {
+                    assertThat(e).hasCauseInstanceOf(DamagedException.class);
+                }
+            }
+            Files.write(newest, intact);
+        }
     }
 
     private static byte[] key(Random random) {
