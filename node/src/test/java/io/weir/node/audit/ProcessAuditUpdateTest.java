@@ -1,12 +1,11 @@
 package io.weir.node.audit;
 
-import java.util.Map;
-import io.weir.node.backup.TablePage;
-import io.weir.node.log.Row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.backup.TablePage;
+import io.weir.node.log.Row;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
@@ -18,7 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -56,19 +55,18 @@ class ProcessAuditUpdateTest {
             assertThat(TestCli.run(cluster, folder, folder.resolve("first/admin-token"), 0, "doctor --verify"))
                     .containsPattern("node-0 +log +ok")
                     .containsPattern("node-1 +all +skipped");
-            Await.until(
-                    () -> "a table of the old format",
-                    () -> cluster.get(0, "/v1/status").contains("tables without checksums: consumers"));
+            Await.until(() -> "a table of the old format", () -> cluster.get(0, "/v1/status")
+                    .contains("tables without checksums: consumers"));
             ofOldNode = backup(cluster, 1);
             assertThat(backup(cluster, 0)).startsWith("{\"head\":{\"format\":1,");
-            assertThat(cluster.post(0, "/v1/restore", NEW_BACKUP, cluster.token()).body()).contains("older-nodes");
+            assertThat(cluster.post(0, "/v1/restore", NEW_BACKUP, cluster.token())
+                            .body())
+                    .contains("older-nodes");
 
             cluster.update(1);
             change(cluster, 1, "after");
             Await.until(() -> "a file on both nodes", () -> hasFile(0) && hasFile(1));
-            Await.until(
-                    () -> "checksums",
-                    () -> !cluster.get(0, "/v1/status").contains("tables without checksums"));
+            Await.until(() -> "checksums", () -> !cluster.get(0, "/v1/status").contains("tables without checksums"));
             assertThat(cluster.get(1, "/v1/consumers/before0")).contains(PADDING);
             assertThat(entries(cluster, 0)).containsAll(entries);
             assertThat(entries(cluster, 1)).containsAll(entries);
@@ -77,7 +75,6 @@ class ProcessAuditUpdateTest {
                             .map(entry -> entry.path("hash").asText())
                             .toList())
                     .doesNotContain(AuditRows.TABLE);
-
         }
         try (ProcessCluster cluster = ProcessCluster.start(folder.resolve("second"), 1, DOCUMENT)) {
             String rows = asRows(ofOldNode);
@@ -93,7 +90,12 @@ class ProcessAuditUpdateTest {
             String path = "/v1/consumers/" + prefix + i;
             Await.until(
                     () -> path,
-                    () -> cluster.send(node, "PUT", path, "application/json", "{\"metadata\": {\"note\": \"" + PADDING + "\"}}")
+                    () -> cluster.send(
+                                            node,
+                                            "PUT",
+                                            path,
+                                            "application/json",
+                                            "{\"metadata\": {\"note\": \"" + PADDING + "\"}}")
                                     .statusCode()
                             < 300);
         }
@@ -106,10 +108,12 @@ class ProcessAuditUpdateTest {
         for (String line : backup.lines().toList()) {
             JsonNode entry = json.readTree(line).path("entry");
             if (entry.path("set").asText().equals(AuditRows.SET)) {
-                rows.addAll(AuditRows.of(entry.path("id").asText(), entry.path("text").asText(), AuditRows.Kind.OTHER));
+                rows.addAll(AuditRows.of(
+                        entry.path("id").asText(), entry.path("text").asText(), AuditRows.Kind.OTHER));
             }
         }
-        return json.writeValueAsString(Map.of("rows", new TablePage(AuditRows.TABLE, Row.NONE, Row.NONE, Row.pack(rows))));
+        return json.writeValueAsString(
+                Map.of("rows", new TablePage(AuditRows.TABLE, Row.NONE, Row.NONE, Row.pack(rows))));
     }
 
     private static String backup(ProcessCluster cluster, int node) {

@@ -1,6 +1,5 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.backup.ScheduledBackups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings;
@@ -9,6 +8,7 @@ import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.backup.ScheduledBackups;
 import io.weir.node.budget.BudgetCounters;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;

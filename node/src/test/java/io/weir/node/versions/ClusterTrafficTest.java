@@ -92,7 +92,9 @@ class ClusterTrafficTest {
 
             cluster.remove(dead);
             Traffic after = traffic(nodes.get(0));
-            assertThat(after.missing()).as("it may only be cut off, and count on").isEqualTo(without.missing());
+            assertThat(after.missing())
+                    .as("it may only be cut off, and count on")
+                    .isEqualTo(without.missing());
             assertThat(after.nodes())
                     .filteredOn(node -> !node.member())
                     .singleElement()
