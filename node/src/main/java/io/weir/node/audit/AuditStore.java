@@ -64,14 +64,23 @@ final class AuditStore {
 
     /** The listener of {@link AuditRows#SET}. */
     void changed(Map<String, String> texts) {
-        texts.forEach((id, text) -> {
-            if (text.isEmpty()) {
-                recent.remove(id);
-            } else {
-                read(id, text).ifPresent(entry -> recent.put(id, new Recent(text, Kind.of(entry))));
-            }
-        });
+        synchronized (recent) {
+            texts.forEach((id, text) -> {
+                if (text.isEmpty()) {
+                    recent.remove(id);
+                } else {
+                    read(id, text).ifPresent(entry -> recent.put(id, new Recent(text, Kind.of(entry))));
+                }
+            });
+        }
         wakeIfDue();
+    }
+
+    /** Has all entries of a command or none, so that a move does not depend on when it starts. */
+    private NavigableMap<String, Recent> unmoved() {
+        synchronized (recent) {
+            return new TreeMap<>(recent);
+        }
     }
 
     private static Optional<Entry> read(String id, String line) {
@@ -89,7 +98,7 @@ final class AuditStore {
      */
     Stream<Entry> entries(UnaryOperator<NavigableSet<String>> select) {
         // An entry reaches the table before it leaves this map, so this order misses none.
-        NavigableMap<String, Recent> unmoved = new TreeMap<>(recent);
+        NavigableMap<String, Recent> unmoved = unmoved();
         NavigableMap<String, Kind> ids = AuditRows.index(log.table(AuditRows.TABLE));
         unmoved.forEach((id, entry) -> ids.putIfAbsent(id, entry.kind()));
         return select.apply(ids.navigableKeySet()).stream().flatMap(id -> {
@@ -120,7 +129,7 @@ final class AuditStore {
     private boolean move() {
         while (isDue()) {
             Command command =
-                    plan(new TreeMap<>(recent), AuditRows.index(log.table(AuditRows.TABLE)), allReadTheTable());
+                    plan(unmoved(), AuditRows.index(log.table(AuditRows.TABLE)), allReadTheTable());
             if (command.changes().isEmpty() && command.rows().isEmpty()) {
                 return false;
             }
