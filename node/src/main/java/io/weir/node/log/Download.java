@@ -1,6 +1,7 @@
 package io.weir.node.log;
 
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +14,7 @@ final class Download {
     private final Loop loop;
     private final Network network;
     private final boolean forServer;
-    private final Runnable onComplete;
+    private final Consumer<String> onComplete;
     private String source = "";
     private String table = "";
     private Position position = Position.NONE;
@@ -22,7 +23,8 @@ final class Download {
     private boolean writing;
     private boolean failing;
 
-    Download(TableDisk disk, Loop loop, Network network, boolean forServer, Runnable onComplete) {
+    /** @param onComplete gets the name of the table */
+    Download(TableDisk disk, Loop loop, Network network, boolean forServer, Consumer<String> onComplete) {
         this.disk = disk;
         this.loop = loop;
         this.network = network;
@@ -85,7 +87,7 @@ final class Download {
             LOG.info("{} MiB of the table {} have been fetched from {}", block.size() >> 20, table, source);
             failing = false;
             table = "";
-            onComplete.run();
+            onComplete.accept(block.table());
         }
     }
 

@@ -284,6 +284,12 @@ final class LogFile implements RaftStore {
         return group().voters().equals(List.of(identity.self()));
     }
 
+    /** For what is left of a damaged file, whose mark may know more. */
+    boolean hadOtherVoters(boolean remembersCluster) throws IOException {
+        return !SyncMark.ifIntact(disk).map(SyncMark::alone).orElse(isAlone())
+                && (remembersCluster || identity.history().exists());
+    }
+
     private SyncMark mark() {
         return new SyncMark(generation, size, isAlone());
     }

@@ -55,10 +55,7 @@ public final class LogRecovery {
      * @param remembersCluster see {@link LogServer.Host#rememberedCluster}
      */
     public static boolean hasOtherVoters(Path dataDir, boolean remembersCluster) throws IOException {
-        FileDisk disk = new FileDisk(dataDir);
-        LogFile remains = LogFile.salvage(disk, gap -> {});
-        return !SyncMark.ifIntact(disk).map(SyncMark::alone).orElse(remains.isAlone())
-                && (remembersCluster || remains.identity().history().exists());
+        return LogFile.salvage(new FileDisk(dataDir), gap -> {}).hadOtherVoters(remembersCluster);
     }
 
     /** Whether any entry of the log can be read. A node that has set its log aside has none until a majority admits it. */

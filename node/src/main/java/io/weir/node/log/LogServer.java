@@ -61,6 +61,9 @@ public final class LogServer {
     /** A repeated request gets the same reply. */
     private Frame.@Nullable Remove lastRemoval;
 
+    /** A part of a snapshot that waits for its bases. */
+    private Frame.@Nullable Raft deferred;
+
     private @Nullable Peer announced;
     private long announcedGroup;
     private long searchedMillis = Long.MIN_VALUE / 2;
@@ -121,7 +124,7 @@ public final class LogServer {
         this.network = network;
         peers = new Peers(loop);
         tableDisk = disk.tables();
-        download = new Download(tableDisk, loop, network, true, () -> {});
+        download = new Download(tableDisk, loop, network, true, this::onFetched);
         this.random = random;
         digests = new Digests(loop, tableDisk.reader(), this::digested);
         store = new LogStore(
@@ -369,14 +372,7 @@ public final class LogServer {
             store.admit(from.history(), raft.message().sender());
             news = true;
         }
-        if (forMe && from.history().equals(store.history())) {
-            // A snapshot replaces entries that this node may have acknowledged, so its bases come first. The leader
-            // repeats it.
-            store.voter().ifPresent(voter -> voter.lacking(raft.message())
-                    .ifPresentOrElse(
-                            table -> download.start(from.address(), table),
-                            () -> voter.receive(raft.message(), from.stored())));
-        }
+        deliver(raft, "");
         boolean unknown = !store.group().has(from.id()) && leads();
         if (!forMe
                 || unknown
@@ -386,6 +382,36 @@ public final class LogServer {
         }
         if (news || leads() && !store.group().votes(from.id())) {
             changed();
+        }
+    }
+
+    /**
+     * A snapshot replaces entries that this node may have acknowledged, so its bases come first.
+     *
+     * @param fetched a table that has just arrived. If it still does not fit, only a later snapshot can
+     */
+    private void deliver(Frame.Raft raft, String fetched) {
+        Voter voter = store.voter().orElse(null);
+        if (voter == null
+                || !raft.you().id().equals(store.id())
+                || !raft.from().history().equals(store.history())) {
+            return;
+        }
+        Optional<String> lacking = voter.lacking(raft.message());
+        if (lacking.isEmpty()) {
+            voter.receive(raft.message(), raft.from().stored());
+        } else if (!lacking.get().equals(fetched)) {
+            deferred = raft;
+            download.start(raft.from().address(), lacking.get());
+        }
+    }
+
+    /** The leader repeats its snapshot too, but only after a second. */
+    private void onFetched(String table) {
+        Frame.Raft raft = deferred;
+        deferred = null;
+        if (raft != null) {
+            deliver(raft, table);
         }
     }
 
@@ -569,8 +595,9 @@ public final class LogServer {
         if (phase == Peer.Phase.LEAVING && plan(group()).mayStop(leads())) {
             release();
         }
-        host.changed(status());
-        if (!ticking && (!isSettled() || isHidden())) {
+        LogStatus status = status();
+        host.changed(status);
+        if (!ticking && (!isSettled(status.comparison()) || isHidden())) {
             ticking = true;
             loop.schedule(this::tick, TICK_MILLIS);
         }
@@ -633,7 +660,7 @@ public final class LogServer {
                 || peers.all().stream().anyMatch(peer -> peer.presence().incarnation() == incarnation);
     }
 
-    private boolean isSettled() {
+    private boolean isSettled(LogStatus.Comparison comparison) {
         Group group = store.group();
         return self().role() != Peer.Role.APART
                 && host.presence().member()
@@ -643,7 +670,7 @@ public final class LogServer {
                 && host.members().keySet().stream().allMatch(this::isHeard)
                 && host.presence().majority()
                 && (group.voters().size() == 1
-                        || store.damage().isEmpty() && comparison().problem().isEmpty());
+                        || store.damage().isEmpty() && comparison.problem().isEmpty());
     }
 
     /** Nodes that start ask only the seeds. If none of those is with the leader, it has to find them. */
@@ -662,7 +689,7 @@ public final class LogServer {
 
     private void tick() {
         ticking = false;
-        if (!isSettled() || isHidden() && loop.millis() - searchedMillis >= RETRY_MILLIS) {
+        if (!isSettled(comparison()) || isHidden() && loop.millis() - searchedMillis >= RETRY_MILLIS) {
             search();
         }
         changed();

@@ -69,8 +69,7 @@ final class LogStore {
         LogFile remains = LogFile.salvage(disk, gap -> {});
         History known =
                 remains.identity().history().exists() ? remains.identity().history() : new History(cluster, 0);
-        boolean alone = SyncMark.ifIntact(disk).map(SyncMark::alone).orElse(remains.isAlone());
-        if (alone || !known.exists()) {
+        if (!remains.hadOtherVoters(!cluster.isEmpty())) {
             throw new DamagedException(reason + ". " + disk.remedy());
         }
         disk.setAside(reason + FETCHES, true);

@@ -28,7 +28,7 @@ final class TableCopy {
         this.disk = disk;
         this.host = host;
         merger = new TableMerger(disk, loop);
-        download = new Download(disk, loop, network, false, onFetched);
+        download = new Download(disk, loop, network, false, table -> onFetched.run());
         tables = new Tables(History.NONE, disk, null);
     }
 

@@ -151,6 +151,22 @@ class DamagedFilesTest {
     }
 
     @Test
+    void aLogThatIsDeletedWhileTheNodeRunsIsNotReportedAsIntact() throws IOException {
+        FileDisk disk = new FileDisk(folder);
+        try {
+            LogStore store = new LogStore("a", "", disk, new Random(0), file -> null);
+            Files.delete(folder.resolve("log/entries"));
+            store.failed("a write has failed");
+            assertThatThrownBy(store::verify).hasMessageContaining("cannot be used: a write has failed");
+
+            assertThat(store.reopen()).isTrue();
+            assertThat(store.verify().orElseThrow()).contains("entries is missing or empty");
+        } finally {
+            disk.tables().close();
+        }
+    }
+
+    @Test
     void aNodeWithoutItsLogFoundsNoCluster() throws IOException {
         assertThat(LogFiles.verify(folder)).isEmpty();
         Folders.delete(folder.resolve("log"));
