@@ -61,17 +61,30 @@ final class BackupCommands {
         }
         Outline outline = new Outline();
         BackupFile.write(path, passphrase, BackupFile.ITERATIONS, file -> {
-            api.lines("POST", "/v1/backup", response -> true, line -> {
-                outline.add(line);
-                file.accept(line);
-                return true;
-            });
+            try {
+                api.lines("POST", "/v1/backup", response -> true, line -> {
+                    outline.add(line);
+                    file.accept(line);
+                    return true;
+                });
+            } catch (CliException e) {
+                throw outline.head.isEmpty() ? e : brokenOff(api, List.of(String.valueOf(e.getMessage())));
+            }
             if (!outline.isComplete()) {
-                throw new CliException("no complete backup from " + api.connection());
+                throw brokenOff(api, List.of());
             }
         });
         call.terminal().note("Wrote " + call.operand(0) + ": " + outline + ".");
         return call.warn(outline.head);
+    }
+
+    /** A response that has begun cannot carry an error. */
+    private static CliException brokenOff(Api api, List<String> details) {
+        return new CliException(
+                0,
+                "no complete backup from " + api.connection() + ". The node has stopped, or has met damaged data;"
+                        + " run `weir status`, and try another core node",
+                details);
     }
 
     private static int verify(Invocation call) {

@@ -10,8 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The gains from the rules of routes, and from which requests they match. */
 final class RouteGains {
@@ -137,11 +135,9 @@ final class RouteGains {
     }
 
     private static boolean isAtLeastAsOpen(Route.Match match, Route.Match former) {
-        return Stream.<Function<Route.Match, List<String>>>of(
-                        Route.Match::methods, Route.Match::listeners, one -> one.extras()
-                                .addresses())
-                .allMatch(list -> list.apply(match).isEmpty()
-                        || !list.apply(former).isEmpty() && list.apply(match).containsAll(list.apply(former)));
+        return RoutePaths.hasAll(match.methods(), former.methods())
+                && RoutePaths.hasAll(match.listeners(), former.listeners())
+                && RoutePaths.hasAll(match.extras().addresses(), former.extras().addresses());
     }
 
     /** Among routes with regular expressions or equal ranks, the earlier one wins. */

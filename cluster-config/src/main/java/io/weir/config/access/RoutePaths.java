@@ -110,7 +110,8 @@ final class RoutePaths {
                 && hasAll(match.listeners(), other.listeners());
     }
 
-    private static boolean hasAll(List<String> own, List<String> other) {
+    /** An empty list has everything. */
+    static boolean hasAll(List<String> own, List<String> other) {
         return own.isEmpty() || !other.isEmpty() && own.containsAll(other);
     }
 

@@ -183,6 +183,7 @@ public final class BackupResource implements AdminExtension {
     private CompletionStage<HttpResponse> restoreUsage(AdminRequest call) {
         call.allowQuery();
         requireAvailable();
+        backups.pauseSchedules();
         return body(call)
                 .thenApplyAsync(BackupResource::parseUsage, blocking)
                 .thenCompose(usage::restore)

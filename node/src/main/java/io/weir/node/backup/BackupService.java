@@ -15,6 +15,9 @@ public interface BackupService {
 
     CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun);
 
+    /** A restore goes on, so no scheduled backup may begin for a while. */
+    void pauseSchedules();
+
     /** @param approved the plan of a dry run, which must still hold */
     CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved);

@@ -105,13 +105,18 @@ public final class ClusterBackup implements BackupService {
 
     @Override
     public CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
-        if (!dryRun
-                && !config.newest().document().backups().isEmpty()
-                && System.nanoTime() - pausedNanos > PAUSE_AGAIN_NANOS) {
+        if (!dryRun) {
+            pauseSchedules();
+        }
+        return tables.restore(page, dryRun);
+    }
+
+    @Override
+    public void pauseSchedules() {
+        if (!config.newest().document().backups().isEmpty() && System.nanoTime() - pausedNanos > PAUSE_AGAIN_NANOS) {
             pausedNanos = System.nanoTime();
             log.publish(Command.of(List.of(ScheduledBackups.pause(Instant.now()))));
         }
-        return tables.restore(page, dryRun);
     }
 
     @Override

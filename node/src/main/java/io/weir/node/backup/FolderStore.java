@@ -1,7 +1,7 @@
 package io.weir.node.backup;
 
+import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,10 +19,7 @@ record FolderStore(Path folder) implements BackupStore {
 
     @Override
     public void put(String name, Path file) throws IOException {
-        Files.move(file, folder.resolve(name));
-        try (FileChannel names = FileChannel.open(folder)) {
-            names.force(true);
-        }
+        PrivateFiles.syncFolderOf(Files.move(file, folder.resolve(name)));
     }
 
     @Override

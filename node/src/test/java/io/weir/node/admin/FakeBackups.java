@@ -10,12 +10,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Has one drained endpoint, and records what is restored. */
 public final class FakeBackups implements BackupService {
     public static final Map<String, Map<String, String>> SETS = Map.of("drains", Map.of("orders/a:1", "true"));
 
     public final List<Backup> restored = new CopyOnWriteArrayList<>();
+    public final AtomicInteger pauses = new AtomicInteger();
+
+    @Override
+    public void pauseSchedules() {
+        pauses.incrementAndGet();
+    }
 
     @Override
     public CompletionStage<State> fix() {

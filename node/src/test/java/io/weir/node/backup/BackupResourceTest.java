@@ -40,6 +40,12 @@ class BackupResourceTest {
     }
 
     @Test
+    void schedulesWaitWhileUsageIsRestored() throws Exception {
+        assertThat(admin.post("/v1/restore/usage", "").statusCode()).isEqualTo(200);
+        assertThat(node.backups.pauses).hasValue(1);
+    }
+
+    @Test
     void rejectsDamagedUsage() throws Exception {
         String line =
                 "{\"usage\":{\"step\":\"DAY\",\"start\":0,\"origin\":1,\"requests\":1,\"table\":\"AAAAAAAAAAAAAAAA\"}}";
