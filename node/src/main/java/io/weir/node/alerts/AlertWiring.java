@@ -8,6 +8,7 @@ import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.configuration.Stager;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -52,41 +54,49 @@ public final class AlertWiring {
     private final Membership membership;
     private final NodeCalls calls;
     private final Snapshots snapshots;
-    private final Telemetry telemetry;
+
     private final ClusterErrors errors;
     private final AlertSender sender;
 
     /** The rules for which this node lacked a secret. */
     private volatile List<Alert> unusable = List.of();
 
-    /** Call before the event loops start. */
+    /**
+     * Call before the event loops start.
+     *
+     * @param revision the one that requests get
+     */
     public AlertWiring(
             NodeSettings settings,
             Membership membership,
             Snapshots snapshots,
             NodeCalls calls,
+            NodeCalls lastingCalls,
+            LongSupplier revision,
             HttpCalls outbound,
             Telemetry telemetry)
             throws IOException {
         this.membership = membership;
         this.calls = calls;
         this.snapshots = snapshots;
-        this.telemetry = telemetry;
+
         Path folder = settings.dataDir().resolve("errors");
         ActorSystem<?> system = membership.system();
         states = ConditionalEntries.start(system, STATES);
         oldStates = new OldAlerts(folder.resolve("alerts"), calls);
-        ConditionalEntries notes = ConditionalEntries.start(system, NOTES);
+
         sender = new AlertSender(
                 outbound,
                 new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
                 settings.admin().url());
-        errors = new ClusterErrors(folder, calls, notes, InstantSource.system(), () -> snapshots
-                .current()
-                .revision());
-        errors.start();
-        telemetry.observe(errors::forLoop);
-        telemetry.onClose(errors::close);
+        errors = NodeScope.of(system).keep(ClusterErrors.class, () -> {
+            ConditionalEntries notes = ConditionalEntries.startLasting(system, NOTES);
+            ClusterErrors started = new ClusterErrors(folder, lastingCalls, notes, InstantSource.system(), revision);
+            started.start();
+            telemetry.observe(started::forLoop);
+            telemetry.onClose(started::close);
+            return started;
+        });
     }
 
     /** Rejects new revisions whose receivers lack a secret. A node still serves a revision that the cluster already has. */
@@ -144,7 +154,7 @@ public final class AlertWiring {
         ClusterAlerts alerts = new ClusterAlerts(states, calls, () -> rules(config), signals::read, sender, clock);
         Runnable rulesChanged = alerts.start();
         snapshots.onActivate(snapshot -> rulesChanged.run());
-        telemetry.onClose(alerts::close);
+        membership.onEnd(alerts::close);
         membership.afterDraining("errors", () -> errors.handOver()
                 .thenCombine(alerts.handOver(), (missing, done) -> Done.getInstance())
                 .toCompletableFuture()

@@ -28,6 +28,7 @@ import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
+import io.weir.node.cluster.LastingCalls;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
@@ -103,7 +104,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The list of features that work across nodes. Created before the node joins, because existing members wait for the replicators and shard
+ * The list of features that work across nodes. Created each time before the node joins, because existing members wait for the replicators and shard
  * regions of joining ones.
  */
 final class ControlWiring {
@@ -119,7 +120,7 @@ final class ControlWiring {
     private final ClusterTraffic traffic;
     private final ClusterDns dns;
     final AlertWiring alerts;
-    private final RolloutCounters rolloutCounters = new RolloutCounters(this::unanswered);
+    private final RolloutCounters rolloutCounters;
     final ClusterLimits limits;
 
     final ClusterSessions sessions;
@@ -137,33 +138,27 @@ final class ControlWiring {
     /** Null unless it is enabled, so that none of its classes is loaded. */
     private final @Nullable KubernetesWiring kubernetes;
 
-    ControlWiring(
-            NodeSettings settings,
-            Membership membership,
-            ClusterCalls calls,
-            Snapshots snapshots,
-            Telemetry telemetry,
-            Sealer sealing)
+    ControlWiring(NodeProcess process, Membership membership, ClusterCalls calls, Snapshots snapshots, Sealer sealing)
             throws IOException {
-        this.settings = settings;
+        Telemetry telemetry = process.telemetry();
+        this.settings = process.settings;
         this.membership = membership;
         this.system = membership.system();
         this.snapshots = snapshots;
         this.sealing = sealing;
         this.calls = calls;
+        ClusterLog log = ClusterLog.get(system);
+        NodeCalls lastingCalls = LastingCalls.over(system, calls);
         limits = ClusterLimits.start(
-                system,
-                InstantSource.system(),
-                () -> OldQuotas.carryOver(ClusterLog.get(system), System.currentTimeMillis()));
+                system, InstantSource.system(), () -> OldQuotas.carryOver(log, System.currentTimeMillis()));
 
         snapshots.onRemoval(telemetry::retain);
 
         sessions = ClusterSessions.start(system, calls, snapshots, settings.dataDir());
         revocations = ClusterRevocations.start(system);
-        ClusterLog log = ClusterLog.get(system);
         consumers = new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion);
         ConsumerKeys consumerKeys =
-                new ConsumerKeys(consumers, () -> snapshots.current().document().consumers());
+                new ConsumerKeys(consumers, () -> process.snapshot().document().consumers());
 
         cache = CacheWiring.start(system, calls, settings.dataDir(), telemetry);
         traffic = new ClusterTraffic(system, calls, telemetry.versions());
@@ -175,19 +170,18 @@ final class ControlWiring {
         tokens = ClusterTokens.start(system);
 
         audit = ClusterAudit.start(system, settings.name(), settings.dataDir());
-        usage = new ClusterUsage(
-                settings.dataDir().resolve("usage"),
-                settings.usageMaxBytes(),
-                calls,
-                InstantSource.system(),
-                Optional.of(new DailyUsage(log, InstantSource.system())),
-                consumerKeys);
-        usage.start();
+        usage = process.scope.keep(ClusterUsage.class, () -> startUsage(process, lastingCalls, log, consumerKeys));
         AbsentNodes.get(system).onLost((name, id) -> usage.onLost(name, id, Instant.now()));
-        telemetry.observe(usage::forLoop);
-        telemetry.observe(() -> rolloutCounters);
-        telemetry.onClose(usage::close);
-        alerts = new AlertWiring(settings, membership, snapshots, calls, new OutboundCalls(), telemetry);
+        rolloutCounters = process.scope.keep(RolloutCounters.class, () -> startRolloutCounters(process));
+        alerts = new AlertWiring(
+                settings,
+                membership,
+                snapshots,
+                calls,
+                lastingCalls,
+                () -> process.snapshot().revision(),
+                new OutboundCalls(),
+                telemetry);
 
         new ClusterStorage(system, calls, settings.dataDir()).registerMetrics(telemetry);
         Voters.get(system).serve(calls);
@@ -218,7 +212,9 @@ final class ControlWiring {
                 settings.dataDir().resolve("tmp"),
                 InstantSource.system());
         schedules.registerMetrics(telemetry);
-        ClusterSpending spending = new ClusterSpending(system, calls, consumerKeys, InstantSource.system());
+        ClusterSpending spending = process.scope.keep(
+                ClusterSpending.class,
+                () -> new ClusterSpending(system, lastingCalls, consumerKeys, InstantSource.system()));
         SharedTokens backendTokens = new SharedTokens(
                 onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
                 sealing,
@@ -265,9 +261,28 @@ final class ControlWiring {
         services = node;
     }
 
-    private long unanswered(String upstream) {
-        UpstreamPlan plan = snapshots.current().upstreams().get(upstream);
-        return plan == null ? 0 : plan.unanswered().sum();
+    private static ClusterUsage startUsage(NodeProcess process, NodeCalls calls, ClusterLog log, ConsumerKeys keys)
+            throws IOException {
+        ClusterUsage usage = new ClusterUsage(
+                process.settings.dataDir().resolve("usage"),
+                process.settings.usageMaxBytes(),
+                calls,
+                InstantSource.system(),
+                Optional.of(new DailyUsage(log, InstantSource.system())),
+                keys);
+        usage.start();
+        process.telemetry().observe(usage::forLoop);
+        process.telemetry().onClose(usage::close);
+        return usage;
+    }
+
+    private static RolloutCounters startRolloutCounters(NodeProcess process) {
+        RolloutCounters counters = new RolloutCounters(upstream -> {
+            UpstreamPlan plan = process.snapshot().upstreams().get(upstream);
+            return plan == null ? 0 : plan.unanswered().sum();
+        });
+        process.telemetry().observe(() -> counters);
+        return counters;
     }
 
     HostResolver endpoints() {
@@ -451,6 +466,12 @@ final class ControlWiring {
     /** Fetches what core nodes keep outside of the log. */
     CompletionStage<?> catchUpAsCore() {
         return usage.catchUp().thenCompose(done -> alerts.errors().catchUp()).thenCompose(done -> traffic.catchUp());
+    }
+
+    /** A removed member has no view of the cluster, so its reports would lack nodes without naming them. */
+    void rejectOperators() {
+        revocations.freshness().hold(System.nanoTime());
+        revocations.freshness().end();
     }
 
     /** Called on shutdown to release callers waiting for synchronization with the cluster. */

@@ -12,10 +12,11 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.support.WatchedFiles;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,9 @@ final class GatewayStager implements Stager {
     private long polls;
 
     /** Revisions that are neither activated nor discarded yet. */
-    private final AtomicInteger pending = new AtomicInteger();
+    private final Set<Staged> pending = ConcurrentHashMap.newKeySet();
+
+    private boolean ended;
 
     GatewayStager(
             NodeCertificates certificates,
@@ -65,7 +68,7 @@ final class GatewayStager implements Stager {
 
     /** Compiles the live revision again if one of its files has changed. Blocks. Returns whether there are files to watch. */
     synchronized boolean reloadFiles() {
-        if (pending.get() > 0) {
+        if (!pending.isEmpty()) {
             return true;
         }
         reloadChanged();
@@ -94,7 +97,16 @@ final class GatewayStager implements Stager {
         }
     }
 
+    /** Frees the ports of what is staged, and stages nothing more, because the data plane outlives this stager. Blocks. */
+    synchronized void end() {
+        ended = true;
+        pending.forEach(Staged::discard);
+    }
+
     private synchronized Staged prepare(long revision, String documentHash, GatewayConfig document, boolean decided) {
+        if (ended) {
+            throw new IllegalStateException("this node joins the cluster again");
+        }
         NodeCertificates.Staged loaded = certificates.stage(document, decided);
         try {
             WatchedFiles read = new WatchedFiles();
@@ -108,10 +120,15 @@ final class GatewayStager implements Stager {
 
     private Staged staged(
             NodeCertificates.Staged loaded, Snapshot snapshot, WatchedFiles read, ListenerSet.Staged sockets) {
-        pending.incrementAndGet();
-        return new Staged() {
+        Staged staged = new Staged() {
+            private boolean decided;
+
             @Override
-            public void activate() {
+            public synchronized void activate() {
+                if (decided) {
+                    return;
+                }
+                decided = true;
                 loaded.activate();
                 Snapshot before = snapshots.current();
                 snapshots.activate(snapshot);
@@ -120,15 +137,20 @@ final class GatewayStager implements Stager {
                         FormerRouteTable.after(snapshots.formerRoutes, before, snapshot, System.currentTimeMillis());
                 files = read;
                 unused = List.of();
-                pending.decrementAndGet();
+                pending.remove(this);
             }
 
             @Override
-            public void discard() {
-                pending.decrementAndGet();
-                sockets.discard();
-                loaded.discard();
+            public synchronized void discard() {
+                if (!decided) {
+                    decided = true;
+                    pending.remove(this);
+                    sockets.discard();
+                    loaded.discard();
+                }
             }
         };
+        pending.add(staged);
+        return staged;
     }
 }

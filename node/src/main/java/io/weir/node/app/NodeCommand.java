@@ -1,7 +1,6 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
@@ -73,14 +72,13 @@ final class NodeCommand implements Callable<Integer> {
                         .info("plugin {}", plugin));
             }
             Optional<Configuration> document = StartFile.initial(settings);
-            RejoinLoop node = new RejoinLoop(
-                    new WeirNode(settings, document, formCluster), settings.isolated() != IsolationMode.STOP);
+            NodeProcess node = new NodeProcess(settings, document, formCluster);
             onTermination(node::stop);
             handleSignal("USR1", node::reopenLogs);
             if (!hasTerminal()) { // at a terminal, HUP means that it was closed
                 handleSignal("HUP", node::reopenLogs);
             }
-            return node.run(() -> new WeirNode(settings, document));
+            return node.run();
         } catch (SettingsException e) {
             e.problems().forEach(System.err::println);
             return CALLED_WRONGLY;

@@ -37,14 +37,14 @@ final class PrepareCommand implements Callable<Integer> {
     public Integer call() throws IOException, SettingsException, InterruptedException, ExecutionException {
         Path folder = Files.createTempDirectory("weir-prepare");
         int[] ports = freePorts(6);
-        WeirNode first = node(folder, ports, 0);
-        WeirNode second = node(folder, ports, 1);
+        NodeProcess first = node(folder, ports, 0);
+        NodeProcess second = node(folder, ports, 1);
         FutureTask<Boolean> served = new FutureTask<>(() -> {
             try {
                 return use(folder.resolve("1"), ports[3], ports[1]);
             } finally {
-                second.leave();
-                first.leave();
+                second.stop();
+                first.stop();
             }
         });
         new Thread(served, "weir-prepare").start();
@@ -74,7 +74,7 @@ final class PrepareCommand implements Callable<Integer> {
     }
 
     /** @param ports two each for listeners, the admin API and the cluster */
-    private static WeirNode node(Path folder, int[] ports, int index) throws SettingsException, IOException {
+    private static NodeProcess node(Path folder, int[] ports, int index) throws SettingsException, IOException {
         Path file = Files.writeString(folder.resolve("weir.yaml"), document(ports[0]));
         List<String> sets = List.of(
                 "weir.node.name=prepare-" + index,
@@ -87,7 +87,7 @@ final class PrepareCommand implements Callable<Integer> {
                 "weir.access-log.output=" + folder.resolve("access-" + index + ".log"));
         NodeSettings settings =
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "prepare"));
-        return new WeirNode(settings, StartFile.initial(settings));
+        return new NodeProcess(settings, StartFile.initial(settings));
     }
 
     private static String document(int port) {

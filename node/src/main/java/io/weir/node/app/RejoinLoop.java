@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node and starts a new one whenever it is removed from the cluster. A stop request also takes effect between
- * two nodes and while the next one starts.
+ * Runs an incarnation of a node, and starts a new one whenever it is removed from the cluster. A stop request also takes effect between
+ * two of them and while the next one starts.
  */
 final class RejoinLoop {
     /** One incarnation of the node. */
@@ -22,9 +22,6 @@ final class RejoinLoop {
 
         /** Stops the node, now or as soon as it has started. Any thread. */
         void leave();
-
-        /** Any thread. */
-        default void reopenLogs() {}
     }
 
     private static final long RECENT_NANOS = Duration.ofMinutes(2).toNanos();
@@ -93,9 +90,5 @@ final class RejoinLoop {
         stopped = true;
         stopRequest.complete(null);
         current.leave();
-    }
-
-    void reopenLogs() {
-        current.reopenLogs();
     }
 }

@@ -15,12 +15,10 @@ import io.weir.node.admin.AdminListenerSettings;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
 import io.weir.node.admin.NodeLifecycle;
-import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.auth.token.OidcAdminRoles;
 import io.weir.node.auth.token.OwnIssuer;
-import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.certificates.AdminTls;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
@@ -35,13 +33,9 @@ import io.weir.node.cluster.Periodic;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.SystemdNotifier;
-import io.weir.node.dataplane.loop.IoTransport;
-import io.weir.node.dataplane.loop.NetworkMemory;
-import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
-import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.issuer.SigningKeys;
 import io.weir.node.log.FileDisk;
@@ -54,6 +48,7 @@ import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.CookieKeys;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
@@ -85,7 +80,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
 
-/** Assembles the data plane and the control plane, and runs the node from startup to shutdown. */
+/**
+ * One incarnation of the node: an actor system and all features, from the join to the stop or the removal. It gives its configuration to
+ * the data plane of the {@link NodeProcess}.
+ */
 final class WeirNode implements RejoinLoop.Node {
     private static final Logger LOG = LoggerFactory.getLogger(WeirNode.class);
     /** How often cluster contact is recorded, and so the precision of the measured downtime. */
@@ -105,16 +103,16 @@ final class WeirNode implements RejoinLoop.Node {
     private static final int REVOCATIONS_BOUND_SECONDS = 20;
     private static final Duration ADMIN_LOOK_AGAIN = Duration.ofSeconds(5);
 
+    private final NodeProcess process;
     private final NodeSettings settings;
     private final Optional<Configuration> document;
     private final boolean forced;
-    private final long startedNanos = System.nanoTime();
+
     private final StartClock startClock = new StartClock();
-    private final Snapshots snapshots = new Snapshots();
+    private final Snapshots snapshots;
     /** Starts after coordinated shutdown, whose phases have their own timeouts. */
     private static final int LAST_GRACE_SECONDS = 2;
 
-    private static final int MAX_LOOP_STOP_SECONDS = 10;
     private static final int MAX_SHUTDOWN_SECONDS = 50;
 
     private final AtomicBoolean stopRequested = new AtomicBoolean();
@@ -125,19 +123,19 @@ final class WeirNode implements RejoinLoop.Node {
     private volatile List<String> listeners = List.of();
 
     private volatile @Nullable Membership membership;
-    private volatile Runnable reopenLog = () -> {};
+
     private volatile Runnable onStop = () -> {};
 
-    /** @param document proposed when the cluster has none */
-    WeirNode(NodeSettings settings, Optional<Configuration> document) {
-        this(settings, document, false);
-    }
-
-    /** @param forced {@code --form-cluster} */
-    WeirNode(NodeSettings settings, Optional<Configuration> document, boolean forced) {
-        this.forced = forced;
-        this.settings = settings;
+    /**
+     * @param document proposed when the cluster has none
+     * @param forced {@code --form-cluster}
+     */
+    WeirNode(NodeProcess process, Optional<Configuration> document, boolean forced) {
+        this.process = process;
+        this.settings = process.settings;
         this.document = document;
+        this.forced = forced;
+        snapshots = new Snapshots(new MaintenanceService.Switches(), process.freshness);
     }
 
     /**
@@ -148,66 +146,38 @@ final class WeirNode implements RejoinLoop.Node {
      */
     @Override
     public int run() throws IOException {
-        LOG.info(
-                "weir {} on Java {}, node {}, profile {}",
-                BuildVersion.text(),
-                Runtime.version().feature(),
-                settings.name(),
-                settings.profile().name().toLowerCase(java.util.Locale.ROOT));
-        DataDirectory held = DataDirectory.open(settings.dataDir());
-        try {
-            NativeLibraries.chooseFolder(settings.dataDir());
-            Recovery.beforeStart(settings, forced);
-
-            Preload.start(this::preloadDataPlane);
-            NettyInternals.check();
-            return runAlone();
-        } catch (IOException | RuntimeException e) {
-            Optional<IOException> full = DataDirectory.blameFullDisk(
-                    settings.dataDir(), settings.dataDir().toFile().getUsableSpace(), e);
-            if (full.isPresent()) {
-                throw full.get();
-            }
-            throw e;
-        } finally {
-            held.close();
-        }
-    }
-
-    private void preloadDataPlane() {
-        IoTransport.preload(settings.transport());
-        NodeCapacity.ofProcess();
-    }
-
-    private int runAlone() throws IOException {
         AdminListenerSettings listening = adminListening();
-        try (Telemetry telemetry = Telemetry.start(settings, BuildVersion.text())) {
-            reopenLog = telemetry::reopenLog;
-            DurableDataAge durable = DataDirectory.durable(settings.dataDir(), Instant.now());
-            Membership own = Membership.start(settings, durable);
-            membership = own;
-            own.beforeLeaving("end in time", () -> enforceShutdownDeadline(own));
-            try {
-                if (stopRequested.get()) { // before there was anything to leave
-                    own.leave();
-                    own.whenEnded().toCompletableFuture().join();
-                } else {
-                    serve(own, durable, telemetry, listening);
-                }
-            } catch (IOException | RuntimeException e) {
-                boolean isEnding = own.isEnding();
-                own.system().terminate();
-                own.awaitEnd();
-                if (!isEnding) {
-                    throw e;
-                }
-                LOG.debug("stopped or removed while it started", e);
+        process.telemetry().forgetSources();
+        process.dataPlane().ifPresent(running -> lifecycle.watchLoops(running::stall));
+        DurableDataAge durable = DataDirectory.durable(settings.dataDir(), Instant.now());
+        Membership own = Membership.start(settings, durable, Optional.of(process.scope));
+        membership = own;
+        own.rejoinIf(() -> !stopRequested.get() && (settings.isolated() != IsolationMode.STOP || own.wasReplaced()));
+        own.onRejoin(() -> enforceShutdownDeadline(own));
+        own.beforeLeaving("end in time", () -> enforceShutdownDeadline(own));
+        try {
+            if (stopRequested.get()) { // before there was anything to leave
+                own.leave();
+                own.whenEnded().toCompletableFuture().join();
+            } else {
+                serve(own, durable, process.telemetry(), listening);
             }
+        } catch (IOException | RuntimeException e) {
+            boolean isEnding = own.isEnding();
+            if (!isEnding) {
+                own.rejoinIf(() -> false);
+            }
+            own.system().terminate();
             own.awaitEnd();
-            if (own.wasReplaced() && !stopRequested.get()) {
-                new FileDisk(settings.dataDir()).delete();
-                return REPLACED;
+            if (!isEnding) {
+                throw e;
             }
+            LOG.debug("stopped or removed while it started", e);
+        }
+        own.awaitEnd();
+        if (own.wasReplaced() && !stopRequested.get()) {
+            new FileDisk(settings.dataDir()).delete();
+            return REPLACED;
         }
         return exitStatus();
     }
@@ -264,8 +234,13 @@ final class WeirNode implements RejoinLoop.Node {
                         DataDirectory.putDurableAside(settings.dataDir()));
             }
         }
-        preloadDataPlane(); // waits for the other thread: classes that initialize each other could deadlock
-        ControlWiring control = new ControlWiring(settings, own, calls, snapshots, telemetry, sealing);
+        process.preloadDataPlane(); // waits for the other thread: classes that initialize each other could deadlock
+        ControlWiring control = new ControlWiring(process, own, calls, snapshots, sealing);
+        own.onRejoin(() -> {
+            process.hold(control.revocations.index().freshness());
+            control.rejectOperators();
+        });
+
         Upgrade.start(
                 own.system(),
                 calls,
@@ -303,13 +278,6 @@ final class WeirNode implements RejoinLoop.Node {
                     () -> recordContact(own),
                     own.system().dispatchers().lookup(DispatcherSelector.blocking()));
             ended.join();
-            // A plugin that blocks an event loop for good must not keep the process alive.
-            dataPlane
-                    .stop()
-                    .toCompletableFuture()
-                    .copy()
-                    .completeOnTimeout(null, MAX_LOOP_STOP_SECONDS, SECONDS)
-                    .join();
         }
     }
 
@@ -369,28 +337,11 @@ final class WeirNode implements RejoinLoop.Node {
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
         TlsResources tls = new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets);
-        int loops = Runtime.getRuntime().availableProcessors();
-        DataPlane dataPlane = DataPlane.start(
-                new DataPlane.Settings(
-                        settings.transport(),
-                        loops,
-                        settings.portOffset(),
-                        new NetworkMemory(NetworkBudget.bytes(), loops),
-                        NodeCapacity.ofProcess(),
-                        settings.maxLag()),
-                snapshots,
-                new EndpointPickers(CookieKeys.start(own.system()), settings.zone()),
-                telemetry,
-                tls);
+        DataPlane dataPlane = process.attach(snapshots, CookieKeys.start(own.system()), tls, own::isRejoining);
         lifecycle.watchLoops(dataPlane::stall);
         telemetry.watchResources(dataPlane::resources);
-        try {
-            fill(dataPlane, own, control, telemetry, admin, keys, tls);
-            return dataPlane;
-        } catch (RuntimeException | IOException e) {
-            dataPlane.stop().toCompletableFuture().join();
-            throw e;
-        }
+        fill(dataPlane, own, control, telemetry, admin, keys, tls);
+        return dataPlane;
     }
 
     /** Supplies the data plane with its configuration and opens the admin API. */
@@ -423,7 +374,7 @@ final class WeirNode implements RejoinLoop.Node {
                         .revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by)
                         .thenApply(ReplicationResult::stored));
         providers.registerMetrics(telemetry);
-        EndpointStatuses statuses = new EndpointStatuses();
+        EndpointStatuses statuses = process.statuses;
         control.cache.openPeers(settings.cluster(), own.system(), dataPlane, statuses);
         SigningKeys.Store signingKeys =
                 new SigningKeys.Store(keys.vault(), blocking, InstantSource.system(), System::nanoTime);
@@ -450,11 +401,18 @@ final class WeirNode implements RejoinLoop.Node {
         own.beforeLeaving("drain", () -> {
             control.endWaiting();
             control.cache.caches().leave();
-            return dataPlane.drain(settings.shutdownGrace()).thenApply(drained -> {
+            return process.drain().thenApply(drained -> {
                 control.cache.caches().close();
                 control.sessions.save();
                 return Done.getInstance();
             });
+        });
+        own.onEnd(() -> {
+            stager.end();
+            if (own.isRejoining()) { // the next incarnation opens their files
+                control.cache.caches().close();
+                control.sessions.save();
+            }
         });
         own.afterDraining("usage", () -> control.usage.handOver().thenApply(missing -> Done.getInstance()));
         snapshots.onActivate(snapshot -> control.cache.live(snapshot.document().policies()));
@@ -480,7 +438,7 @@ final class WeirNode implements RejoinLoop.Node {
                 .orElse(AdminIssuer.NONE);
         lifecycle.starting("the cluster's revocations");
         awaitRevocations(control, own);
-        control.open(dataPlane, stager, telemetry, keys, admin, issuer, document, startedNanos);
+        control.open(dataPlane, stager, telemetry, keys, admin, issuer, document, process.startedNanos);
         LOG.info(
                 "transport {}, {} loops",
                 dataPlane.transport(),
@@ -522,6 +480,9 @@ final class WeirNode implements RejoinLoop.Node {
     private void forgetRemoved(Membership own, StoredConsumers stored) {
         AtomicReference<OnDemandTask> task = new AtomicReference<>();
         task.set(Periodic.onDemandBlocking(own.system(), "removed-names", FORGET_AFTER, () -> {
+            if (snapshots.current().revision() == 0) {
+                return false; // the data plane may still have the names of the previous incarnation
+            }
             snapshots.forgetRemoved(
                     stored::has, () -> Objects.requireNonNull(task.get()).wakeAfter(FORGET_AGAIN_AFTER));
             return false;
@@ -619,11 +580,6 @@ final class WeirNode implements RejoinLoop.Node {
         LOG.debug("threads that had not finished:{}\n{}", BusyThreads.dump(), own.actors());
         Runtime.getRuntime().halt(0);
         return Done.getInstance();
-    }
-
-    @Override
-    public void reopenLogs() {
-        reopenLog.run();
     }
 
     private int exitStatus() {

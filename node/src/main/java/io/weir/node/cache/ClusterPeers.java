@@ -248,7 +248,7 @@ public final class ClusterPeers implements PeerDirectory {
             }
             waiting.add(url);
             if (!telling.getAndSet(true)) {
-                system.scheduler().scheduleOnce(GATHERED, this::tellAll, system.executionContext());
+                Periodic.scheduler(system).schedule(this::tellAll, GATHERED);
             }
         }
 

@@ -1,6 +1,7 @@
 package io.weir.node.cache;
 
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.support.ReplicationResult;
@@ -42,7 +43,11 @@ public final class ClusterPurges implements PurgeService {
     private ClusterPurges(ActorSystem<?> system, Caches caches) {
         this.caches = caches;
         entries = SharedEntries.start(system, "purges", this::changed);
-        caches.trust(entries::caughtUp, () -> Members.of(system).count() <= 1);
+        // Running requests keep these caches when the node joins again, but only the next ones get purges.
+        NodeScope scope = NodeScope.of(system);
+        caches.trust(
+                () -> entries.caughtUp() && !scope.isObsolete(system),
+                () -> Members.of(system).count() <= 1);
         Periodic.start(system, "old-purges", LOOK_EVERY, () -> forgetOld(system));
     }
 

@@ -6,6 +6,7 @@ import io.weir.node.log.Command;
 import io.weir.node.log.Frame;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Loop;
+import io.weir.node.log.Network;
 import io.weir.node.log.Position;
 import io.weir.node.log.Removal;
 import io.weir.node.log.Row;
@@ -13,6 +14,7 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
 import io.weir.node.log.TableFiles;
 import io.weir.node.log.Tables;
+import io.weir.node.support.Mailbox;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.ReplicationResult;
 import java.io.IOException;
@@ -29,22 +31,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.Member;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How features use the replicated log: they write commands, follow sets of entries, and wait until they have caught up. The same on
- * core and edge nodes. Thread-safe, never blocks.
+ * core and edge nodes. It belongs to the {@link NodeScope}: a command that is under way when the node is removed is repeated after it has
+ * joined again, and takes effect once. Thread-safe, never blocks.
  */
 public final class ClusterLog implements Extension {
     /** Longer than the election of a new leader. */
@@ -53,48 +56,85 @@ public final class ClusterLog implements Extension {
     /** For changes that nobody waits for. They outlast a short isolation. */
     public static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    /** For counts. A write that has timed out may have taken effect, so it could neither be repeated nor left out. */
+    public static final Duration UNTIL_WRITTEN = Duration.ofDays(1);
+
     private static final int NEVER = -1;
     private static final ExtensionId<ClusterLog> ID = new ExtensionId<>() {
         @Override
         public ClusterLog createExtension(ActorSystem<?> system) {
-            return new ClusterLog(system);
+            NodeScope scope = NodeScope.of(system);
+            return scope.keep(ClusterLog.class, () -> new ClusterLog(system, scope))
+                    .attach(system);
         }
     };
 
-    final LogNetwork network;
     final LogClient client;
-    private final ActorSystem<?> system;
-    private final ActorRef<Runnable> actor;
     final TableFiles copies;
+    private final NodeScope scope;
+    private final Mailbox mailbox;
+
     /** How long members may take to confirm a change. */
     private final Duration confirmWithin;
 
-    private final CompletableFuture<Void> first = new CompletableFuture<>();
     private final AtomicInteger absences = new AtomicInteger();
-    private volatile Consumer<Frame.ToServer> server = frame -> {};
-    private volatile Supplier<Optional<Tables>> voters = Optional::empty;
+
+    /** Set before {@link #get} returns. */
+    private volatile @Nullable Attachment attachment;
 
     /** The number of absences before the last successful catch-up. */
     private volatile int covered = NEVER;
 
-    private volatile Runnable onDistrust = () -> {};
-    private volatile boolean admitted;
     private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
     private boolean connected;
     private int attempt;
 
-    private ClusterLog(ActorSystem<?> system) {
-        this.system = system;
+    /** What belongs to one actor system. */
+    private final class Attachment {
+        final ActorSystem<?> system;
+        final LogNetwork network;
+        final CompletableFuture<Void> first = new CompletableFuture<>();
+        final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+        volatile Consumer<Frame.ToServer> server = frame -> {};
+        volatile Supplier<Optional<Tables>> voters = Optional::empty;
+        volatile Runnable onDistrust = () -> {};
+        volatile boolean admitted;
+        volatile boolean ended;
+
+        Attachment(ActorSystem<?> system) {
+            this.system = system;
+            network = new LogNetwork(system, frame -> {
+                if (frame instanceof Frame.ToServer toServer) {
+                    server.accept(toServer);
+                } else if (frame instanceof Frame.ToClient toClient) {
+                    client.receive(toClient);
+                }
+            });
+        }
+    }
+
+    /** Lets go of its listener, and so of the features of an actor system that has ended. */
+    private static final class Subscription implements LogClient.Listener {
+        volatile LogClient.Listener listener;
+
+        Subscription(LogClient.Listener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void changed(Map<String, String> texts) {
+            listener.changed(texts);
+        }
+
+        void end() {
+            listener = texts -> {};
+        }
+    }
+
+    private ClusterLog(ActorSystem<?> system, NodeScope scope) {
+        this.scope = scope;
         confirmWithin = system.settings().config().getDuration("pekko.cluster.distributed-data.weir.confirm-within");
-        actor = SystemActors.tasks(system, "weir-log-client", Props.empty());
-        CompletableFuture<LogClient> created = new CompletableFuture<>();
-        network = new LogNetwork(system, frame -> {
-            if (frame instanceof Frame.ToServer toServer) {
-                server.accept(toServer);
-            } else if (frame instanceof Frame.ToClient toClient && created.isDone()) {
-                created.join().receive(toClient);
-            }
-        });
+        mailbox = scope.mailbox("weir-log-client");
         Path folder = Path.of(system.settings().config().getString(ControlPlaneConfig.TABLES));
         copies =
                 new TableFiles(folder, tableMemory(system), new Quarantine(Objects.requireNonNull(folder.getParent())));
@@ -104,19 +144,48 @@ public final class ClusterLog implements Extension {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        client = new LogClient(new Host(), new ActorLoop(), network, copies, new SecureRandom());
-        created.complete(client);
+        scope.onClose(copies::close);
+        client = new LogClient(new Host(), new MailboxLoop(), new Link(), copies, new SecureRandom());
+    }
+
+    private ClusterLog attach(ActorSystem<?> system) {
+        attachment = new Attachment(system);
         Members.onChange(system, this::checkConnection);
         if (!Members.of(system).isCore()) {
             Home.get(system).onRepair(client::sync);
             Home.get(system)
-                    .onChange(() -> actor.tell(() -> {
+                    .onChange(() -> mailbox.execute(() -> {
                         connected = false;
                         client.repeat();
                         client.sync();
                         connect();
                     }));
         }
+        return this;
+    }
+
+    /** The actor system has ended, and the tables of its voter are about to be closed. Commands under way stay. */
+    void detach() {
+        Attachment last = attachment();
+        last.ended = true;
+        last.voters = Optional::empty;
+        last.subscriptions.forEach(Subscription::end);
+        if (scope.isObsolete(last.system)) {
+            client.distrust();
+            wasAway();
+        }
+    }
+
+    private Attachment attachment() {
+        return Objects.requireNonNull(attachment);
+    }
+
+    private ActorSystem<?> system() {
+        return attachment().system;
+    }
+
+    LogNetwork network() {
+        return attachment().network;
     }
 
     static int tableMemory(ActorSystem<?> system) {
@@ -128,8 +197,18 @@ public final class ClusterLog implements Extension {
         return system.registerExtension(ID);
     }
 
-    /** The listener gets all existing entries of the set, then each change; one call at a time. Completes when it has the former. */
+    /**
+     * The listener gets all existing entries of the set, then each change; one call at a time, until the actor system ends. Completes when
+     * it has the former.
+     */
     public CompletionStage<Void> subscribe(String set, LogClient.Listener listener) {
+        Subscription subscription = new Subscription(listener);
+        attachment().subscriptions.add(subscription);
+        return client.subscribe(set, subscription);
+    }
+
+    /** The same for a service of the {@link NodeScope}, whose listener stays. */
+    public CompletionStage<Void> subscribeLasting(String set, LogClient.Listener listener) {
         return client.subscribe(set, listener);
     }
 
@@ -175,7 +254,7 @@ public final class ClusterLog implements Extension {
 
     /** All tables, as far as this node has applied the log. Empty on an edge node. */
     public Optional<Tables> votersTables() {
-        return voters.get();
+        return attachment().voters.get();
     }
 
     /** See {@link LogClient#get}. */
@@ -226,7 +305,7 @@ public final class ClusterLog implements Extension {
 
     /** Waits until the members have applied a command. A node that joins later catches up before it serves. */
     public CompletionStage<ReplicationResult> report(Position position) {
-        Members members = Members.of(system);
+        Members members = Members.of(system());
         Map<String, CompletableFuture<Boolean>> replies = new TreeMap<>();
         for (Member member : members.expected()) {
             CompletableFuture<Boolean> reply = members.isReachable(member)
@@ -236,7 +315,7 @@ public final class ClusterLog implements Extension {
             replies.merge(Members.name(member), reply, (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
         }
         return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
-                .thenCompose(done -> CutOffNodes.get(system).names())
+                .thenCompose(done -> CutOffNodes.get(system()).names())
                 .thenApply(cutOff ->
                         new ReplicationResult(names(replies, true), names(replies, false), true).missingAlso(cutOff));
     }
@@ -264,7 +343,7 @@ public final class ClusterLog implements Extension {
                 .thenAcceptAsync(
                         entries -> entries.forEach(entry -> sets.computeIfAbsent(entry.set(), name -> new TreeMap<>())
                                 .put(entry.id(), entry.text())),
-                        system.executionContext())
+                        system().executionContext())
                 .thenCompose(done -> unfollowedSets())
                 .thenCompose(names -> {
                     CompletionStage<?> all = CompletableFuture.completedFuture(null);
@@ -295,7 +374,7 @@ public final class ClusterLog implements Extension {
     }
 
     private <T> CompletionStage<T> withMajority(Supplier<CompletableFuture<T>> call) {
-        return Members.of(system).isIsolated()
+        return Members.of(system()).isIsolated()
                 ? CompletableFuture.failedFuture(new NotReplicatedException("the log", "this node is isolated"))
                 : call.get()
                         .exceptionallyCompose(failure ->
@@ -307,9 +386,9 @@ public final class ClusterLog implements Extension {
         return covered == absences.get();
     }
 
-    /** Completes when this node has caught up for the first time. A core node is a voter by then. */
+    /** Completes when this node has caught up for the first time in this actor system. A core node is a voter by then. */
     public CompletionStage<Void> whenCaughtUp() {
-        return first.minimalCompletionStage();
+        return attachment().first.minimalCompletionStage();
     }
 
     /** Whether this node knows of a change that it lacks. */
@@ -320,7 +399,7 @@ public final class ClusterLog implements Extension {
     /** This node may have missed changes, and has not caught up until it has asked the leader again. */
     public void wasAway() {
         absences.incrementAndGet();
-        actor.tell(() -> {
+        mailbox.execute(() -> {
             connected = false;
             connect();
         });
@@ -328,12 +407,12 @@ public final class ClusterLog implements Extension {
 
     /** The listener runs when this node's copy has turned out to be wrong. It must hold requests until the node has caught up. */
     public void onDistrust(Runnable listener) {
-        onDistrust = listener;
+        attachment().onDistrust = listener;
     }
 
     void distrust() {
         client.distrust();
-        onDistrust.run();
+        attachment().onDistrust.run();
     }
 
     /** Equal on nodes with equal copies. */
@@ -343,12 +422,14 @@ public final class ClusterLog implements Extension {
 
     /** Call before anything is written. */
     public void holdWritesUntil(CompletableFuture<Void> open) {
+        CompletableFuture<Void> former = writable;
         writable = open;
+        open.thenRun(() -> former.complete(null));
     }
 
     /** Until this node is a core node, the listener gets the address of each voter that looks for the others here. */
     public void onSearch(Consumer<String> listener) {
-        server = frame -> {
+        attachment().server = frame -> {
             if (frame instanceof Frame.Hello hello && hello.from().history().exists()) {
                 listener.accept(hello.from().address());
             }
@@ -356,47 +437,46 @@ public final class ClusterLog implements Extension {
     }
 
     void setServer(Consumer<Frame.ToServer> own, Supplier<Optional<Tables>> tables) {
-        server = own;
-        voters = tables;
-    }
-
-    void close() {
-        copies.close();
+        attachment().server = own;
+        attachment().voters = tables;
     }
 
     /** This core node has become a voter. */
     void admitted() {
-        if (!admitted) {
-            admitted = true;
+        if (!attachment().admitted) {
+            attachment().admitted = true;
             checkConnection();
         }
     }
 
     private void checkConnection() {
-        actor.tell(this::connect);
+        mailbox.execute(this::connect);
     }
 
     private void connect() {
-        Members members = Members.of(system);
-        boolean now = Home.get(system).address().isPresent()
-                || members.isCore() && admitted && members.isServing() && !members.isIsolated();
+        Attachment present = attachment();
+        Members members = Members.of(present.system);
+        boolean votes = members.isCore() && present.admitted && members.isServing() && !members.isIsolated();
+        boolean now =
+                !present.ended && (votes || Home.get(present.system).address().isPresent());
         if (!now) {
             attempt++;
             covered = NEVER;
         } else if (!connected) {
-            confirm(++attempt, absences.get());
+            client.repeat(); // its pauses have grown while nobody replied
+            confirm(present, ++attempt, absences.get());
         }
         connected = now;
     }
 
-    private void confirm(int ofAttempt, int ofAbsences) {
+    private void confirm(Attachment present, int ofAttempt, int ofAbsences) {
         client.catchUp(TIMEOUT)
-                .whenComplete((done, failure) -> actor.tell(() -> {
+                .whenComplete((done, failure) -> mailbox.execute(() -> {
                     if (attempt == ofAttempt && failure != null) {
-                        confirm(ofAttempt, ofAbsences);
+                        confirm(present, ofAttempt, ofAbsences);
                     } else if (attempt == ofAttempt) {
                         covered = ofAbsences;
-                        first.complete(null);
+                        present.first.complete(null);
                     }
                 }));
     }
@@ -405,17 +485,19 @@ public final class ClusterLog implements Extension {
     private final class Host implements LogClient.Host {
         @Override
         public Optional<String> server() {
-            Optional<String> home = Home.get(system).address().map(Address::toString);
-            return Members.of(system).isCore() && (admitted || home.isEmpty()) ? Optional.of(network.self()) : home;
+            Optional<String> home = Home.get(system()).address().map(Address::toString);
+            return Members.of(system()).isCore() && (attachment().admitted || home.isEmpty())
+                    ? Optional.of(network().self())
+                    : home;
         }
 
         @Override
         public Optional<String> otherServer() {
-            Members members = Members.of(system);
+            Members members = Members.of(system());
             List<String> others = members.active().stream()
                     .filter(member -> !members.isCore() && Members.isCore(member))
                     .map(core -> core.address().toString())
-                    .filter(core -> !Home.get(system).is(core))
+                    .filter(core -> !Home.get(system()).is(core))
                     .toList();
             return others.isEmpty()
                     ? Optional.empty()
@@ -424,31 +506,48 @@ public final class ClusterLog implements Extension {
 
         @Override
         public boolean isCore() {
-            return Members.of(system).isCore();
+            return Members.of(system()).isCore();
         }
 
         @Override
         public Optional<Tables> tables() {
-            return voters.get();
+            return attachment().voters.get();
         }
 
         @Override
         public Collection<String> followers() {
-            return Members.of(system).isCore()
-                    ? EdgeRoster.edgesOf(system).stream().map(Address::toString).toList()
+            return Members.of(system()).isCore()
+                    ? EdgeRoster.edgesOf(system()).stream()
+                            .map(Address::toString)
+                            .toList()
                     : List.of();
         }
     }
 
-    private final class ActorLoop implements Loop {
+    private final class Link implements Network {
+        @Override
+        public String self() {
+            return network().self();
+        }
+
+        @Override
+        public void send(String address, Frame frame) {
+            Attachment present = attachment();
+            if (!present.ended) {
+                present.network.send(address, frame);
+            }
+        }
+    }
+
+    private final class MailboxLoop implements Loop {
         @Override
         public void execute(Runnable task) {
-            actor.tell(task);
+            mailbox.execute(task);
         }
 
         @Override
         public void schedule(Runnable task, long delayMillis) {
-            Periodic.scheduler(system).schedule(() -> actor.tell(task), Duration.ofMillis(delayMillis));
+            mailbox.scheduler().schedule(task, Duration.ofMillis(delayMillis));
         }
 
         @Override

@@ -84,7 +84,12 @@ public final class CoreLog implements Extension {
         loop.execute(() -> {
             try {
                 LogServer opened = new LogServer(
-                        new Host(name, cluster, seeds, log), loop, log.network, disk, new SecureRandom(), retention());
+                        new Host(name, cluster, seeds, log),
+                        loop,
+                        log.network(),
+                        disk,
+                        new SecureRandom(),
+                        retention());
                 log.setServer(frame -> loop.execute(() -> opened.receive(frame)), opened::tables);
                 opened.start();
                 server.complete(opened);
@@ -109,7 +114,7 @@ public final class CoreLog implements Extension {
         return server.thenComposeAsync(LogServer::leave, loop::execute).handle((left, failure) -> Done.getInstance());
     }
 
-    /** Returns when the disk is no longer used. Call after the actor system and the requests have ended. */
+    /** Returns when the disk is no longer used. Call after the actor system has ended. Reads of tables fail from then on. */
     public void awaitEnd() {
         thread.shutdown();
         try {
@@ -117,8 +122,9 @@ public final class CoreLog implements Extension {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        ClusterLog.get(system).detach();
         tables.ifPresent(TableFiles::close);
-        ClusterLog.get(system).close();
+        NodeScope.of(system).onSystemEnded();
     }
 
     private void tell(Consumer<LogServer> task) {

@@ -57,6 +57,9 @@ public final class CursorPull<C> {
     private final AtomicBoolean changed = new AtomicBoolean();
     private volatile boolean started;
 
+    /** Only used by tick(). */
+    private String ownId = "";
+
     /** Replies to other nodes at once; announcing and pulling begin with {@link #start}. */
     public CursorPull(Settings<C> settings, NodeCalls calls, OnDemandTask.Scheduler scheduler, Store<C> store) {
         this.settings = settings;
@@ -168,13 +171,16 @@ public final class CursorPull<C> {
             }
         });
         List<Node> receivers = receivers(nodes);
+        String formerId = ownId;
+        nodes.stream().filter(node -> node.name().equals(calls.self())).forEach(self -> ownId = self.id());
 
         for (Node node : nodes) {
             if (node.name().equals(calls.self())) {
                 continue;
             }
             Peer peer = peer(node.name());
-            boolean isNew = !node.id().equals(peer.id);
+            // The others have dropped their announcements to a node that they have removed.
+            boolean isNew = !node.id().equals(peer.id) || !ownId.equals(formerId);
             peer.id = node.id();
             boolean receives = receivers.contains(node);
             if (receives && (produced || !isCore && (isNew || !peer.receives))) {

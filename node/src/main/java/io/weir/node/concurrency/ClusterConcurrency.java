@@ -1,11 +1,13 @@
 package io.weir.node.concurrency;
 
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.SharedEntries;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotNode;
+import io.weir.node.log.Command;
+import io.weir.node.support.Mailbox;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ReplicationResult;
@@ -16,63 +18,81 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs this node's {@link SlotNode} in an actor, and shares the holds. Thread-safe. */
+/**
+ * Runs this node's {@link SlotNode} on one thread, and shares the holds. It belongs to the {@link NodeScope}, so running requests keep
+ * their slots when the node joins again. Thread-safe.
+ */
 public final class ClusterConcurrency implements HoldService {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterConcurrency.class);
     private static final String WIRE = "weir-slots";
+    private static final String HOLDS = "holds";
 
-    private final ActorSystem<?> system;
+    private final NodeScope scope;
     private final ConcurrencyLimits limits = new ConcurrencyLimits(this::wake);
     private final AtomicBoolean woken = new AtomicBoolean();
     private final Map<String, Hold> holds = new ConcurrentHashMap<>();
-    private final ActorRef<Runnable> actor;
+    private final Mailbox mailbox;
     private final OnDemandTask timer;
-    private final SharedEntries entries;
+    private final ClusterLog log;
+    private final CompletableFuture<Void> subscribed;
 
-    // Confined to the actor.
+    // Confined to the mailbox.
     private final SlotNode node;
     private final Map<String, ActorRef<SlotMessage>> peers = new HashMap<>();
     private boolean isolated;
 
     /** Create it before the node joins. */
     public ClusterConcurrency(ActorSystem<?> system) {
-        this.system = system;
-        node = new SlotNode(Members.id(Members.of(system).self()), limits.inbox, this::send, System.nanoTime());
-        actor = SystemActors.tasks(system, "weir-concurrency", Props.empty());
-        timer = Periodic.onDemand(system, "concurrency", Duration.ofMillis(10), () -> {
+        scope = NodeScope.of(system);
+        node = new SlotNode(Members.id(scope.members().self()), limits.inbox, this::send, System.nanoTime());
+        mailbox = scope.mailbox("weir-concurrency");
+        timer = new OnDemandTask("concurrency", Duration.ofMillis(10), mailbox.scheduler(), () -> {
             wake();
             return false;
         });
-        SystemActors.receive(system, WIRE, actor, (SlotMessage message) -> {
-            node.receive(message, System.nanoTime());
-            step();
+        log = ClusterLog.get(system);
+        scope.onSystem(this::attach);
+        subscribed = log.subscribeLasting(HOLDS, texts -> texts.forEach(this::onHold))
+                .toCompletableFuture();
+    }
+
+    private void attach(ActorSystem<?> system) {
+        Behavior<SlotMessage> wire = Behaviors.receiveMessage(message -> {
+            mailbox.execute(() -> {
+                node.receive(message, System.nanoTime());
+                step();
+            });
+            return Behaviors.same();
         });
-        Members.onChange(system, () -> actor.tell(this::setMembers));
-        entries = SharedEntries.start(system, "holds", texts -> texts.forEach(this::onHold));
+        system.systemActorOf(wire, WIRE, SystemActors.membershipDispatcher(system));
+        Members.onChange(system, () -> mailbox.execute(() -> setMembers(system)));
     }
 
     public ConcurrencyLimits limits() {
         return limits;
     }
 
-    public SharedEntries entries() {
-        return entries;
+    /** Whether this node has the holds of the cluster. */
+    public boolean caughtUp() {
+        return subscribed.isDone() && log.caughtUp();
     }
 
     private void wake() {
         if (!woken.get() && !woken.getAndSet(true)) {
-            actor.tell(() -> {
+            mailbox.execute(() -> {
                 woken.set(false);
                 step();
             });
@@ -102,18 +122,32 @@ public final class ClusterConcurrency implements HoldService {
     }
 
     private void send(String id, SlotMessage message) {
-        ActorRef<SlotMessage> peer = peers.computeIfAbsent(id, unknown -> Members.of(system).all().stream()
+        if (scope.isObsolete(scope.system())) {
+            return;
+        }
+        ActorRef<SlotMessage> peer = peers.computeIfAbsent(id, unknown -> scope.members().all().stream()
                 .filter(member -> Members.id(member).equals(id))
                 .findFirst()
-                .map(member -> SystemActors.<SlotMessage>on(system, member.address(), WIRE))
+                .map(member -> SystemActors.<SlotMessage>on(scope.system(), member.address(), WIRE))
                 .orElse(null));
         if (peer != null) {
             peer.tell(message);
         }
     }
 
-    private void setMembers() {
+    private void setMembers(ActorSystem<?> system) {
         Members members = Members.of(system);
+        String id = Members.id(members.self());
+        // From its removal until it is a member again, the node is isolated.
+        if (scope.isObsolete(system) || !node.is(id) && !members.isServing()) {
+            node.majority(false, System.nanoTime());
+            return;
+        }
+        if (!node.is(id)) {
+            peers.clear();
+            node.continueAs(id, System.nanoTime());
+            wake();
+        }
         List<Member> cores = members.joined().stream().filter(Members::isCore).toList();
         peers.keySet().retainAll(Members.ids(members.all()));
         List<String> candidates = members.up().stream()
@@ -144,7 +178,7 @@ public final class ClusterConcurrency implements HoldService {
             LOG.info("upstream {} is released", upstream);
         }
         long nanos = System.nanoTime();
-        actor.tell(() -> {
+        mailbox.execute(() -> {
             node.hold(table, new SlotNode.Hold(nanos + left, hold.queue(), hold.ratePerSecond()), nanos);
             step();
         });
@@ -157,7 +191,7 @@ public final class ClusterConcurrency implements HoldService {
 
     @Override
     public CompletionStage<ReplicationResult> set(String upstream, Hold hold) {
-        return entries.put(upstream, hold.text());
+        return log.writeAndReport(Command.of(HOLDS, Map.of(upstream, hold.text())));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.NodeModule;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.Metrics;
@@ -41,12 +42,13 @@ public final class ConcurrencyModule implements NodeModule {
 
     @Override
     public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        ClusterConcurrency concurrency = new ClusterConcurrency(system);
+        ClusterConcurrency concurrency =
+                NodeScope.of(system).keep(ClusterConcurrency.class, () -> new ClusterConcurrency(system));
         node.get(Snapshots.class).onRemoval(concurrency.limits()::retain);
         concurrency.registerMetrics(metrics);
         return node.with(ConcurrencyLimits.class, concurrency.limits())
                 .with(HoldService.class, concurrency)
-                .awaiting(concurrency.entries()::caughtUp);
+                .awaiting(concurrency::caughtUp);
     }
 
     @Override

@@ -62,14 +62,14 @@ public final class DataPlane implements EndpointObservations, Probes {
 
     private final Sockets sockets;
     private final int maxRequests;
-    private final TlsResources tls;
+    private volatile TlsResources tls;
     private final MultiThreadIoEventLoopGroup group;
     private final List<LoopExchanges> traffic = new ArrayList<>();
     private final List<Consumer<EndpointStatus>> ejectionListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger nextProbe = new AtomicInteger();
     private final ListenerSet listeners;
     private final EndpointPickers pickers;
-    private final ListenerTlsManager fronts;
+    private volatile ListenerTlsManager fronts;
 
     private DataPlane(
             Settings settings,
@@ -101,7 +101,29 @@ public final class DataPlane implements EndpointObservations, Probes {
         traffic.forEach(one -> sockets.onScarcity(one.pools()::closeSomeIdle));
         fronts = new ListenerTlsManager(tls);
         listeners = new ListenerSet(traffic, settings.portOffset, fronts);
-        snapshots.onActivate(next -> onEachLoop(LoopExchanges::releaseOldRevisions));
+        follow(snapshots);
+    }
+
+    /**
+     * Takes its configuration from another control plane, because the node has joined again. Listeners and connections stay. The loops
+     * keep their snapshot until that control plane activates one. Call when the former one stages nothing any more.
+     */
+    public void attach(Snapshots snapshots, TlsResources nextTls) {
+        tls = nextTls;
+        fronts = new ListenerTlsManager(nextTls);
+        listeners.setTls(fronts);
+        ejectionListeners.clear();
+        onEachLoop(one -> one.setCertificates(nextTls.certificates()));
+        follow(snapshots);
+    }
+
+    private void follow(Snapshots snapshots) {
+        snapshots.onActivate(next -> {
+            if (next.revision() > 0) {
+                traffic.forEach(one -> one.loop().setSnapshots(snapshots));
+            }
+            onEachLoop(LoopExchanges::releaseOldRevisions);
+        });
         snapshots.onRemoval(inUse -> onEachLoop(one -> one.retain(inUse)));
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitCell;
@@ -32,7 +33,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,8 +54,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final NodeLeases nodeLeases;
 
     private final LeaseWaitQueue waiting;
-    private final Supplier<ClusterQuotas> startQuotas;
-    private @Nullable ClusterQuotas quotas;
+    private final NodeScope scope;
+    private final LimitSuccessor successor;
+    private final NodeScope.Factory<ClusterQuotas, RuntimeException> startQuotas;
     private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
     private final LimitShards shards;
     private final AtomicBoolean called = new AtomicBoolean();
@@ -65,6 +66,8 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     private ClusterLimits(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         this.system = system;
+        scope = NodeScope.of(system);
+        successor = scope.keep(LimitSuccessor.class, LimitSuccessor::new);
         this.startQuotas = () -> new ClusterQuotas(system, clock, former);
         this.nodeLeases = new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, this::wakeAgent);
         this.waiting = new LeaseWaitQueue(nodeLeases);
@@ -72,11 +75,36 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         CompletableFuture<ActorRef<Object>> started = new CompletableFuture<>();
         this.shards = new LimitShards(system, started::join);
         this.agent = system.systemActorOf(
-                Behaviors.setup(
-                        context -> new LimitAgent(context, nodeLeases, waiting, called, owned, shards).behavior()),
+                Behaviors.setup(context -> new LimitAgent(
+                                context, nodeLeases, waiting, called, owned, shards, this::handOverIfObsolete)
+                        .behavior()),
                 LimitAgent.NAME,
                 Props.empty());
         started.complete(agent);
+    }
+
+    boolean isObsolete() {
+        return scope.isObsolete(system);
+    }
+
+    /** On the agent. A removed member would deny the requests that wait, because it has neither an owner nor a share. */
+    private void handOverIfObsolete() {
+        if (isObsolete()) {
+            waiting.handOver(one -> successor.pass(next -> next.enter(one)));
+        }
+    }
+
+    private void enter(LeaseWaitQueue.Waiting one) {
+        waiting.enter(nodeLeases.table(one.table().limit()), one.key(), one.loop(), one.waiter(), System.nanoTime());
+        wakeAgent();
+    }
+
+    private void charge(LimitCellTable table, byte[] key, long tokens) {
+        if (isObsolete()) {
+            successor.pass(next -> next.charge(next.nodeLeases.table(table.limit()), key, tokens));
+        } else {
+            nodeLeases.charge(table, key, tokens, System.nanoTime());
+        }
     }
 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
@@ -87,6 +115,11 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     /** @param clock determines the periods of quotas */
     public static ClusterLimits start(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         ClusterLimits limits = new ClusterLimits(system, clock, former);
+        Members.onChange(system, () -> {
+            if (Members.of(system).isServing() && !limits.isObsolete()) {
+                limits.successor.set(limits);
+            }
+        });
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
                     limits.agent.tell(Own.LEAVE);
@@ -136,14 +169,11 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         }
         // A cost from a response must reach the owner before the key's next request is decided.
         boolean credit = policy.cost().isFixed();
-        return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), credit, waiting, this::wakeAgent);
+        return new ClusterLimiter(this, nodeLeases.table(LimitSpec.of(policy)), credit);
     }
 
-    private synchronized ClusterQuotas quotas() {
-        if (quotas == null) {
-            quotas = startQuotas.get();
-        }
-        return quotas;
+    private ClusterQuotas quotas() {
+        return scope.keep(ClusterQuotas.class, startQuotas);
     }
 
     @Override
@@ -226,23 +256,14 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
-        private final NodeLeases nodeLeases;
+        private final ClusterLimits limits;
         private final LimitCellTable table;
         private final boolean credit;
-        private final LeaseWaitQueue waiting;
-        private final Runnable wakeAgent;
 
-        ClusterLimiter(
-                NodeLeases nodeLeases,
-                LimitCellTable table,
-                boolean credit,
-                LeaseWaitQueue waiting,
-                Runnable wakeAgent) {
-            this.credit = credit;
-            this.nodeLeases = nodeLeases;
+        ClusterLimiter(ClusterLimits limits, LimitCellTable table, boolean credit) {
+            this.limits = limits;
             this.table = table;
-            this.waiting = waiting;
-            this.wakeAgent = wakeAgent;
+            this.credit = credit;
         }
 
         @Override
@@ -267,8 +288,8 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
         @Override
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
-            waiting.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
-            wakeAgent.run();
+            limits.waiting.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
+            limits.wakeAgent();
         }
 
         @Override
@@ -278,7 +299,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
         @Override
         public void charge(byte[] key, long tokens) {
-            nodeLeases.charge(table, key, tokens, System.nanoTime());
+            limits.charge(table, key, tokens);
         }
 
         /** Time to refill a bucket that has at least {@code left} tokens. */

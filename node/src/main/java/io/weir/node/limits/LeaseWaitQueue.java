@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Requests waiting for a first lease, in arrival order. Each is decided exactly once: when its cell has a token, when
@@ -27,13 +29,14 @@ final class LeaseWaitQueue {
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
 
     private final NodeLeases nodeLeases;
-    private final ConcurrentLinkedQueue<Newcomer> newcomers = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Waiting> newcomers = new ConcurrentLinkedQueue<>();
     private final Map<LimitCell, ArrayDeque<Waiting>> waiting = new HashMap<>();
     private final IdentityHashMap<Executor, List<Runnable>> decided = new IdentityHashMap<>();
 
-    private record Newcomer(LimitCellTable table, byte[] key, Waiting waiting) {}
+    private volatile @Nullable Consumer<Waiting> successor;
 
-    private record Waiting(Executor loop, Waiter waiter, long sinceNanos) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Waiting(LimitCellTable table, byte[] key, Executor loop, Waiter waiter, long sinceNanos) {}
 
     LeaseWaitQueue(NodeLeases nodeLeases) {
         this.nodeLeases = nodeLeases;
@@ -41,18 +44,39 @@ final class LeaseWaitQueue {
 
     /** Takes ownership of {@code key}. */
     void enter(LimitCellTable table, byte[] key, Executor loop, Waiter waiter, long nowNanos) {
-        newcomers.add(new Newcomer(table, key, new Waiting(loop, waiter, nowNanos)));
+        newcomers.add(new Waiting(table, key, loop, waiter, nowNanos));
+        passNewcomers();
+    }
+
+    /** Passes on all requests that wait, now or later, without deciding them. */
+    void handOver(Consumer<Waiting> next) {
+        successor = next;
+        waiting.values().forEach(queue -> queue.forEach(next));
+        waiting.clear();
+        passNewcomers();
+    }
+
+    private void passNewcomers() {
+        Consumer<Waiting> next = successor;
+        if (next != null) {
+            for (Waiting one = newcomers.poll(); one != null; one = newcomers.poll()) {
+                next.accept(one);
+            }
+        }
     }
 
     void admitNewcomers(long nowNanos) {
-        for (Newcomer one = newcomers.poll(); one != null; one = newcomers.poll()) {
+        if (successor != null) {
+            return;
+        }
+        for (Waiting one = newcomers.poll(); one != null; one = newcomers.poll()) {
             LimitCell cell = nodeLeases.cell(one.table(), one.key(), nowNanos);
             if (cell == null) {
-                tell(one.waiting(), Admission.DENIED, 0, LOOK_AGAIN_NANOS);
+                tell(one, Admission.DENIED, 0, LOOK_AGAIN_NANOS);
                 continue;
             }
             ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, unknown -> new ArrayDeque<>(1));
-            queue.add(one.waiting());
+            queue.add(one);
             nodeLeases.await(cell, 1);
             decide(cell, nowNanos);
         }

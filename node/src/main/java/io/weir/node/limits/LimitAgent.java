@@ -54,6 +54,7 @@ final class LimitAgent {
     private final LimitOutbox outbox;
     private final LimitNode node;
     private final OnDemandTask timer;
+    private final Runnable beforeStep;
 
     /** The time of the current step. */
     private long now = System.nanoTime();
@@ -65,6 +66,7 @@ final class LimitAgent {
     /**
      * @param called set by the sender of {@link Own#ATTEND}
      * @param owned receives the number of partitions on this node
+     * @param beforeStep runs on the agent
      */
     LimitAgent(
             ActorContext<Object> context,
@@ -72,7 +74,9 @@ final class LimitAgent {
             LeaseWaitQueue waiting,
             AtomicBoolean called,
             AtomicInteger owned,
-            LimitShards shards) {
+            LimitShards shards,
+            Runnable beforeStep) {
+        this.beforeStep = beforeStep;
         ActorRef<Object> agent = context.getSelf();
         this.system = context.getSystem();
         this.self = Members.id(Members.of(system).self());
@@ -89,6 +93,7 @@ final class LimitAgent {
     Behavior<Object> behavior() {
         return Behaviors.receiveMessage(message -> {
             try {
+                beforeStep.run();
                 now = System.nanoTime();
                 handle(message);
                 send(message == Own.TICK);

@@ -36,7 +36,7 @@ final class LogJoin {
 
     /** Time for a voter that is still a member to follow a new leader. The others then join it, and it need not start over. */
     private static final long FOLLOW_NANOS = Duration.ofSeconds(3).toNanos();
-    /** Time for another cluster to open its listeners, before this node closes its own to join it. */
+    /** Time for another cluster to open its listeners, before this node holds its requests to join it. */
     private static final long RELIEF_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final ActorSystem<?> system;
@@ -137,7 +137,7 @@ final class LogJoin {
         return peer.presence().member() && peer.phase() == Peer.Phase.RUNNING;
     }
 
-    /** The only node that takes traffic does not close its listeners before another one has opened them. */
+    /** The only node that takes traffic does not hold its requests before another one has opened its listeners. */
     static boolean givesWay(Peer self, List<Peer> rivals, long knownNanos) {
         return !self.presence().listens()
                 || rivals.stream().anyMatch(rival -> rival.presence().listens())

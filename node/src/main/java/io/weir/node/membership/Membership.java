@@ -16,6 +16,7 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Release;
 import io.weir.node.internals.pekko.PekkoInternals;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -43,9 +45,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.remote.RemoteTransportException;
@@ -69,12 +74,20 @@ public final class Membership {
 
     private static final Duration CORE_STOP_AFTER = Duration.ofSeconds(3);
 
+    /** Requests are held meanwhile. Flushing the connections takes at most 1 s. */
+    private static final Duration REJOIN_TRANSPORT_TIMEOUT = Duration.ofMillis(1500);
+
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
     private final CoreLog log;
     private final PauseTimer pauses;
     private final Joining joining;
+    private final List<Runnable> closers = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> rejoining = new CompletableFuture<>();
+    private volatile BooleanSupplier rejoins = () -> false;
     private volatile boolean replaced;
+    private boolean wasMember;
+    private boolean ending;
 
     private Membership(ActorSystem<Void> system, NodeSettings settings, DurableDataAge durable, KnownCores known) {
         this.system = system;
@@ -96,6 +109,11 @@ public final class Membership {
 
     /** @param durable the age of the data on this node's disk */
     public static Membership start(NodeSettings settings, DurableDataAge durable) {
+        return start(settings, durable, Optional.empty());
+    }
+
+    /** @param scope of a node that may have had other actor systems, which must have {@link #awaitEnd ended} */
+    public static Membership start(NodeSettings settings, DurableDataAge durable, Optional<NodeScope> scope) {
         PekkoInternals.check();
         KnownCores known = KnownCores.read(settings.dataDir());
         Config plain = Notifications.bounded(
@@ -107,7 +125,7 @@ public final class Membership {
                 .orElse(ConfigFactory.empty())
                 .withFallback(plain);
         Downing downing = new Downing(pekko);
-        ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pekko)));
+        ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pekko)), scope);
 
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
             LOG.warn(
@@ -116,6 +134,9 @@ public final class Membership {
                     settings.cluster().address());
         }
         Membership membership = new Membership(system, settings, durable, known);
+        Members.onChange(system, membership::noticeRemoval);
+        membership.beforeLeaving("notice-removal", () -> CompletableFuture.completedFuture(Done.getInstance()));
+        NodeScope.of(system).begin(system);
         CoreRole.onTake(system, () -> downing.start(system, membership.pauses.overload));
         EndedProcesses.watch(system);
         StalledConnections.watch(system);
@@ -136,14 +157,19 @@ public final class Membership {
         Runnable giveUp = () -> PrivateActors.stopWaitingForTransport(system);
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "bound-transport-shutdown", () -> {
-                    system.scheduler().scheduleOnce(timeout, giveUp, system.executionContext());
+                    Duration delay = NodeScope.of(system).isObsolete(system) ? REJOIN_TRANSPORT_TIMEOUT : timeout;
+                    system.scheduler().scheduleOnce(delay, giveUp, system.executionContext());
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
     }
 
-    private static ActorSystem<Void> create(Config config) {
+    private static ActorSystem<Void> create(Config config, Optional<NodeScope> scope) {
+        ActorSystemSetup plain = ActorSystemSetup.create(BootstrapSetup.create(config));
         try {
-            return ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
+            return ActorSystem.create(
+                    Behaviors.empty(),
+                    ControlPlaneConfig.SYSTEM_NAME,
+                    scope.map(plain::withSetup).orElse(plain));
         } catch (RemoteTransportException e) {
             throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
         }
@@ -175,6 +201,42 @@ public final class Membership {
                                 ? Map.of("pekko.cluster.distributed-data.durable.keys", List.of())
                                 : Map.of()))
                 .withFallback(pekko);
+    }
+
+    /** @param wanted read once, when the actor system begins to end: whether another one will follow */
+    public void rejoinIf(BooleanSupplier wanted) {
+        rejoins = wanted;
+    }
+
+    /** Runs the task as soon as this node knows that it has to join again. It must not block. */
+    public void onRejoin(Runnable task) {
+        rejoining.thenRun(task);
+    }
+
+    public boolean isRejoining() {
+        return NodeScope.of(system).isObsolete(system);
+    }
+
+    /** Pekko's shutdown may begin only seconds later. */
+    private synchronized void noticeRemoval() {
+        Members now = Members.of(system);
+        MemberStatus status = now.self().status();
+        wasMember |= now.isCore() && now.isServing();
+        if (wasMember && (status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed()))) {
+            beginEnding();
+        }
+    }
+
+    /** Returns whether the node will join again. */
+    private synchronized boolean beginEnding() {
+        if (!ending) {
+            ending = true;
+            if (rejoins.getAsBoolean()) {
+                NodeScope.of(system).rejoin();
+                rejoining.complete(null);
+            }
+        }
+        return isRejoining();
     }
 
     /**
@@ -327,15 +389,20 @@ public final class Membership {
 
     /**
      * Registers a drain task that runs first on leaving, while the node is still a member. Shutdown continues without
-     * it after the configured grace period.
+     * it after the configured grace period. A node that joins again does not drain, and leaves it out.
      */
     public void beforeLeaving(String name, Supplier<CompletionStage<Done>> task) {
-        CoordinatedShutdown.get(system.classicSystem()).addTask(DRAIN, name, task);
+        CoordinatedShutdown.get(system.classicSystem()).addTask(DRAIN, name, unlessRejoining(task));
     }
 
-    /** Registers a task that runs when the last request has ended, while the node is still a member. It has 5 s. */
+    /** Registers a task that runs when the last request has ended, while the node is still a member, unless it joins again. It has 5 s. */
     public void afterDraining(String name, Supplier<CompletionStage<Done>> task) {
-        CoordinatedShutdown.get(system.classicSystem()).addTask(CoordinatedShutdown.PhaseServiceUnbind(), name, task);
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseServiceUnbind(), name, unlessRejoining(task));
+    }
+
+    private Supplier<CompletionStage<Done>> unlessRejoining(Supplier<CompletionStage<Done>> task) {
+        return () -> beginEnding() ? CompletableFuture.completedFuture(Done.getInstance()) : task.get();
     }
 
     /**
@@ -361,9 +428,17 @@ public final class Membership {
         log.stopping();
     }
 
+    /** Runs the task in {@link #awaitEnd}. It may block. */
+    public void onEnd(Runnable task) {
+        closers.add(task);
+    }
+
     /** Returns when the actor system has ended, and the log no longer uses the disk. */
     public void awaitEnd() {
         whenEnded().toCompletableFuture().join();
+        beginEnding(); // if it has ended without its coordinated shutdown
+        closers.forEach(Runnable::run);
+        closers.clear();
         log.awaitEnd();
     }
 

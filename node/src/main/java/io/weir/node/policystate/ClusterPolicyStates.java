@@ -3,6 +3,7 @@ package io.weir.node.policystate;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.policystate.decide.SumKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Limiters;
@@ -40,7 +41,7 @@ public final class ClusterPolicyStates implements PolicyStates {
     public ClusterPolicyStates(ActorSystem<?> system, Limiters limiters, InstantSource clock) {
         ClusterLog log = ClusterLog.get(system);
         this.limiters = limiters;
-        sums = new ClusterSums(system, clock);
+        sums = NodeScope.of(system).keep(ClusterSums.class, () -> new ClusterSums(system, clock));
         values = new ExpiringValues(log, clock);
         records = new BoundedRecords(log, clock, System::nanoTime);
     }

@@ -2,15 +2,15 @@ package io.weir.node.policystate;
 
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
-import io.weir.node.cluster.SystemActors;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
 import io.weir.node.policystate.decide.SumKey;
 import io.weir.node.policystate.decide.SumLedger;
+import io.weir.node.support.Mailbox;
 import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.ClusterState;
 import java.nio.ByteBuffer;
@@ -26,12 +26,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 
-/** Runs the {@link SumLedger} on the replicated log, in one actor. Nothing is sent or stored until a sum is used. Thread-safe. */
+/**
+ * Runs the {@link SumLedger} on the replicated log, on one thread. It belongs to the {@link NodeScope}, so credit and reservations outlast
+ * a removal. Nothing is sent or stored until a sum is used. Thread-safe.
+ */
 final class ClusterSums {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long DAY_MILLIS = 86_400_000;
@@ -39,11 +39,11 @@ final class ClusterSums {
     private static final int KEY_BYTES = 2 * Long.BYTES;
     private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
-    private final ActorSystem<?> system;
+    private final NodeScope scope;
     private final ClusterLog log;
     private final InstantSource clock;
     private final SumLedger ledger = new SumLedger();
-    private final ActorRef<Runnable> actor;
+    private final Mailbox mailbox;
     private final OnDemandTask ticks;
     private final AtomicBoolean woken = new AtomicBoolean();
     private final CompletableFuture<Done> stopped = new CompletableFuture<>();
@@ -51,16 +51,15 @@ final class ClusterSums {
     private long sweptDay;
 
     ClusterSums(ActorSystem<?> system, InstantSource clock) {
-        this.system = system;
+        scope = NodeScope.of(system);
         this.clock = clock;
         log = ClusterLog.get(system);
-        actor = SystemActors.tasks(system, "weir-sums", Props.empty());
-        ticks = Periodic.onDemand(system, "policy-sums", TICK, () -> {
-            actor.tell(this::tick);
+        mailbox = scope.mailbox("weir-sums");
+        ticks = new OnDemandTask("policy-sums", TICK, mailbox.scheduler(), () -> {
+            tick();
             return false;
         });
-        CoordinatedShutdown.get(system.classicSystem())
-                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-sums-return", this::stop);
+        scope.onStop("weir-sums-return", this::stop);
     }
 
     CompletionStage<Optional<ClusterState.Reservation>> reserve(SumKey key, long amount, long ceiling) {
@@ -71,7 +70,7 @@ final class ClusterSums {
             return CompletableFuture.completedFuture(Optional.of(reservation(key, amount)));
         }
         CompletableFuture<Optional<ClusterState.Reservation>> result = new CompletableFuture<>();
-        actor.tell(() -> {
+        mailbox.execute(() -> {
             ledger.reserve(key, amount, ceiling, System.nanoTime(), decision -> {
                 switch (decision) {
                     case RESERVED -> result.complete(Optional.of(reservation(key, amount)));
@@ -100,7 +99,7 @@ final class ClusterSums {
                 return DONE;
             }
             CompletableFuture<Boolean> stored = new CompletableFuture<>();
-            actor.tell(() -> {
+            mailbox.execute(() -> {
                 ledger.settle(key, reserved, amount, stored::complete);
                 wake();
             });
@@ -178,7 +177,7 @@ final class ClusterSums {
     }
 
     private CompletionStage<Done> stop() {
-        actor.tell(() -> {
+        mailbox.execute(() -> {
             stopping = true;
             ledger.stop();
             advance();
@@ -189,7 +188,7 @@ final class ClusterSums {
     /** Any thread. Requests that arrive together share a write. */
     private void wake() {
         if (!woken.get() && !woken.getAndSet(true)) {
-            actor.tell(() -> {
+            mailbox.execute(() -> {
                 woken.set(false);
                 advance();
             });
@@ -197,13 +196,14 @@ final class ClusterSums {
     }
 
     private void tick() {
-        ledger.tick(System.nanoTime(), !Members.of(system).isIsolated());
+        ledger.tick(System.nanoTime(), !scope.members().isIsolated());
         advance();
     }
 
     private void advance() {
-        Members members = Members.of(system);
-        if (!members.isIsolated()) {
+        Members members = scope.members();
+        // The size of the credit depends on the number of members, which only a member has.
+        if (members.isServing() && !members.isIsolated()) {
             ledger.next(members.count(), System.nanoTime()).ifPresent(this::write);
         }
         if (stopping && ledger.isSettled()) {
@@ -220,8 +220,8 @@ final class ClusterSums {
             sweptDay = today;
             log.dropExpired(clock.instant());
         }
-        log.writeRows(command(write.claims()), ClusterLog.PATIENCE)
-                .whenComplete((result, failure) -> actor.tell(() -> {
+        log.writeRows(command(write.claims()), ClusterLog.UNTIL_WRITTEN)
+                .whenComplete((result, failure) -> mailbox.execute(() -> {
                     if (failure == null && result.isPresent()) {
                         ledger.onWritten(result.get().refused(), result.get().counts(), System.nanoTime());
                         advance();

@@ -3,8 +3,7 @@ package io.weir.node.quotas;
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.SystemActors;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
@@ -16,6 +15,7 @@ import io.weir.node.quotas.decide.QuotaKey;
 import io.weir.node.quotas.decide.QuotaLedger;
 import io.weir.node.state.Limiter;
 import io.weir.node.support.LogThrottle;
+import io.weir.node.support.Mailbox;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.admin.LimitView;
 import java.time.Duration;
@@ -38,30 +38,27 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the steps of the {@link QuotaLedger} on the replicated log. The ledger is confined to one actor, which runs tasks. Nothing is
- * sent or stored until a quota is used. Thread-safe.
+ * Runs the steps of the {@link QuotaLedger} on the replicated log, on one thread. It belongs to the {@link NodeScope}, so credit and
+ * unreported counts outlast a removal. Nothing is sent or stored until a quota is used. Thread-safe.
  */
 public final class ClusterQuotas {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterQuotas.class);
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long STOP_SECONDS = 3;
 
-    private final ActorSystem<?> system;
+    private final NodeScope scope;
     private final ClusterLog log;
     private final InstantSource clock;
     private final FormerQuotas former;
-    private final long run;
+
     private final QuotaLedger ledger;
-    private final ActorRef<Runnable> actor;
+    private final Mailbox mailbox;
     private final OnDemandTask ticks;
     private final Map<Policy.RateLimit, QuotaLimiter> limiters = new ConcurrentHashMap<>();
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -71,25 +68,31 @@ public final class ClusterQuotas {
     private boolean stopping;
 
     public ClusterQuotas(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
-        this.system = system;
+        scope = NodeScope.of(system);
         this.clock = clock;
         this.former = former;
         log = ClusterLog.get(system);
-        run = Members.of(system).self().uniqueAddress().longUid();
-        ledger = new QuotaLedger(run);
-        actor = SystemActors.tasks(system, "weir-quotas", Props.empty());
-        ticks = Periodic.onDemand(system, "quota-claims", TICK, () -> {
-            actor.tell(this::tick);
+        ledger = new QuotaLedger(run());
+        mailbox = scope.mailbox("weir-quotas");
+        ticks = new OnDemandTask("quota-claims", TICK, mailbox.scheduler(), () -> {
+            tick();
             return false;
         });
-        CoordinatedShutdown.get(system.classicSystem())
-                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-quota-return", this::stop);
+        scope.onStop("weir-quota-return", this::stop);
+        scope.onSystem(next -> {
+            long run = run();
+            mailbox.execute(() -> ledger.continueAs(run));
+        });
+    }
+
+    private long run() {
+        return scope.members().self().uniqueAddress().longUid();
     }
 
     public Limiter limiter(Policy.RateLimit policy) {
         return limiters.computeIfAbsent(policy, absent -> {
             // The credit for the former terms would hold up the last requests under the new ones.
-            actor.tell(() -> ledger.rest(System.nanoTime()));
+            mailbox.execute(() -> ledger.rest(System.nanoTime()));
             return new QuotaLimiter(policy);
         });
     }
@@ -117,7 +120,7 @@ public final class ClusterQuotas {
         return carryOver()
                 .thenCompose(done -> log.writeRows(command, ClusterLog.TIMEOUT))
                 .thenAcceptAsync(
-                        written -> ledger.forgetCounts(written.orElseThrow().index()), actor::tell);
+                        written -> ledger.forgetCounts(written.orElseThrow().index()), mailbox);
     }
 
     private CompletionStage<?> carryOver() {
@@ -153,7 +156,7 @@ public final class ClusterQuotas {
 
     private Set<Long> reachable() {
         return Stream.concat(
-                        Stream.of(run), Members.of(system).reachable().stream().map(member -> member.uniqueAddress()
+                        Stream.of(run()), scope.members().reachable().stream().map(member -> member.uniqueAddress()
                                 .longUid()))
                 .collect(Collectors.toSet());
     }
@@ -176,7 +179,7 @@ public final class ClusterQuotas {
     }
 
     private CompletionStage<Done> stop() {
-        actor.tell(() -> {
+        mailbox.execute(() -> {
             stopping = true;
             ledger.stop();
             tick();
@@ -196,7 +199,7 @@ public final class ClusterQuotas {
     /** Any thread. Requests that arrive together share a step. */
     private void wake() {
         if (!woken.get() && !woken.getAndSet(true)) {
-            actor.tell(() -> {
+            mailbox.execute(() -> {
                 woken.set(false);
                 advance();
             });
@@ -204,12 +207,12 @@ public final class ClusterQuotas {
     }
 
     private void advance() {
-        Members members = Members.of(system);
+        Members members = scope.members();
         // Whether the others are reachable is only known to a member.
         if (members.isServing() || stopping) {
             ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
                     .ifPresent(step -> take(step)
-                            .whenComplete((result, failure) -> actor.tell(() -> {
+                            .whenComplete((result, failure) -> mailbox.execute(() -> {
                                 Objects.<Runnable>requireNonNullElse(result, ledger::onFailure)
                                         .run();
                                 advance();
@@ -226,7 +229,7 @@ public final class ClusterQuotas {
     private CompletionStage<Runnable> take(QuotaLedger.Step step) {
         if (step instanceof QuotaLedger.Write write) {
             // The log repeats a command without applying it twice, for as long as its caller waits.
-            return log.writeRows(QuotaRows.command(write, run), ClusterLog.PATIENCE)
+            return log.writeRows(QuotaRows.command(write), ClusterLog.UNTIL_WRITTEN)
                     .thenApply(result -> () -> result.ifPresentOrElse(
                             done -> ledger.onWritten(done.index(), done.refused(), done.counts()), ledger::onRejected));
         }
@@ -271,7 +274,7 @@ public final class ClusterQuotas {
             this.policy = policy;
         }
 
-        /** Null until the actor has begun the period. */
+        /** Null until the mailbox has begun the period. */
         private @Nullable Period current(long nowMillis) {
             Period period = current;
             return period != null && nowMillis >= period.sinceMillis && nowMillis < period.account.endMillis
@@ -279,7 +282,7 @@ public final class ClusterQuotas {
                     : null;
         }
 
-        /** On the actor. */
+        /** On the mailbox. */
         private Period begin() {
             Instant now = clock.instant();
             Period period = current(now.toEpochMilli());
@@ -318,7 +321,7 @@ public final class ClusterQuotas {
         @Override
         public void await(byte[] bytes, int start, int end, Executor loop, Waiter waiter) {
             byte[] copy = Arrays.copyOfRange(bytes, start, end);
-            actor.tell(() -> {
+            mailbox.execute(() -> {
                 QuotaKey key = begin().key(copy, 0, copy.length);
                 ledger.await(key, result -> reply(key.account(), result, loop, waiter), local(), System.nanoTime());
                 wake();
@@ -342,7 +345,7 @@ public final class ClusterQuotas {
             if (period != null) {
                 charge(period.key(bytes, 0, bytes.length), tokens);
             } else {
-                actor.tell(() -> charge(begin().key(bytes, 0, bytes.length), tokens));
+                mailbox.execute(() -> charge(begin().key(bytes, 0, bytes.length), tokens));
             }
         }
 

@@ -60,10 +60,11 @@ public final class QuotaRows {
     }
 
     /** The claims keep their order, so that the results are in that order too. */
-    static Command command(QuotaLedger.Write write, long run) {
+    static Command command(QuotaLedger.Write write) {
         List<Change> changes = new ArrayList<>();
         write.expired().forEach(other -> changes.add(Change.put(GRANTS, other.toString(), "")));
-        changes.add(Change.put(GRANTS, Long.toString(run), write.holding().encode()));
+        changes.add(
+                Change.put(GRANTS, Long.toString(write.run()), write.holding().encode()));
         write.version().ifPresent(version -> changes.add(Change.put(GRANTS, QuotaGrants.VERSION, version)));
         List<Change> conditions = write.expected()
                 .map(grants -> List.of(

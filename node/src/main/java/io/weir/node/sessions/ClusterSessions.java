@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Placement;
@@ -228,7 +229,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         String wanted = before != null ? before.endpoint() : unconfirmed;
         boolean isGuess = before == null && (lost == null || guessed != null);
         // An owner on this side may lack the copies of the other.
-        if (Members.of(system).isIsolated()) {
+        if (Members.of(system).isIsolated() || NodeScope.of(system).isObsolete(system)) {
             String endpoint = withoutOwner(session, wanted, lost, isGuess);
             loop.execute(() -> then.accept(endpoint));
             return;

@@ -1,7 +1,9 @@
 package io.weir.node.sessions;
 
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.SharedEntries;
+import io.weir.node.log.Command;
 import io.weir.node.sessions.HmacCookieSigner.CookieKey;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.support.OnDemandTask;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -27,23 +30,32 @@ public final class CookieKeys {
 
     /** Starts following the cluster's keys. Until they are known a fresh key signs, which then becomes one of them. */
     public static CookieSigner start(ActorSystem<?> system) {
+        NodeScope scope = NodeScope.of(system);
+        return scope.keep(CookieSigner.class, () -> follow(scope, ClusterLog.get(system)));
+    }
+
+    private static CookieSigner follow(NodeScope scope, ClusterLog log) {
         CookieKey own = fresh();
         HmacCookieSigner signer = new HmacCookieSigner(List.of(own));
         Map<String, String> known = new ConcurrentHashMap<>();
-        SharedEntries keys = SharedEntries.start(system, SET, texts -> {
+        CompletionStage<Void> subscribed = log.subscribeLasting(SET, texts -> {
             known.putAll(texts);
             known.values().removeIf(String::isEmpty);
             if (!known.isEmpty()) {
                 signer.use(known.values().stream().map(CookieKey::parse).collect(Collectors.toSet()));
             }
         });
-        OnDemandTask adding = Periodic.onDemand(system, "cookie-key", RETRY, () -> {
-            if (known.isEmpty()) {
-                keys.store(Map.of(own.id(), own.text()));
-            }
-            return known.isEmpty();
+        scope.onSystem(system -> {
+            OnDemandTask adding = Periodic.onDemand(system, "cookie-key", RETRY, () -> {
+                if (known.isEmpty()) {
+                    log.write(Command.of(SET, Map.of(own.id(), own.text())), ClusterLog.TIMEOUT);
+                }
+                return known.isEmpty();
+            });
+            subscribed
+                    .thenCombine(log.whenCaughtUp(), (one, other) -> null)
+                    .thenRun(() -> adding.wakeAfter(Duration.ZERO));
         });
-        keys.whenCaughtUp().thenRun(() -> adding.wakeAfter(Duration.ZERO));
         return signer;
     }
 

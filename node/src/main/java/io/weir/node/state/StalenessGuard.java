@@ -8,10 +8,13 @@ import java.util.concurrent.Executor;
 /**
  * Tracks whether this node's cluster state may be stale because it was frozen, suspended or starved of CPU. The control
  * plane keeps extending a deadline, so the first request after a pause finds it expired before any other thread
- * notices. Thread-safe and lock-free.
+ * notices. Thread-safe; requests take no lock.
  */
 public final class StalenessGuard {
     private static final long CENTURY = 100L * 365 * 24 * 3600 * 1_000_000_000L;
+
+    /** How long a request may wait while the node joins again. */
+    public static final long MAX_HELD_NANOS = 15_000_000_000L;
 
     /** Returned when the node cannot catch up in time. */
     public static final Problem OUT_OF_DATE =
@@ -24,6 +27,12 @@ public final class StalenessGuard {
     private volatile long until = System.nanoTime() + CENTURY;
     private volatile boolean expired;
     private volatile boolean ended;
+    private volatile boolean held;
+
+    /** What {@link #until} and {@link #expired} would be if the guard was not held. */
+    private long extendedUntil = until;
+
+    private boolean extended = true;
 
     private record Waiting(long sinceNanos, Runnable then) {}
 
@@ -58,20 +67,54 @@ public final class StalenessGuard {
     }
 
     /** Marks the state as current until this time and releases all waiters. */
-    public void extend(long untilNanos) {
-        until = untilNanos;
-        expired = false;
-        release();
+    public synchronized void extend(long untilNanos) {
+        extendedUntil = untilNanos;
+        extended = true;
+        if (!held) {
+            until = untilNanos;
+            expired = false;
+            release();
+        }
     }
 
     /** Marks the state as stale from now on. */
-    public void expire(long nowNanos) {
+    public synchronized void expire(long nowNanos) {
+        extended = false;
         expired = true;
         until = nowNanos - 1;
     }
 
+    /** The node has been removed. The state is stale until {@link #resume}, and {@link #timeOut} has no effect. */
+    public synchronized void hold(long nowNanos) {
+        held = true;
+        expire(nowNanos);
+    }
+
+    public boolean isHeld() {
+        return held;
+    }
+
+    /** The state is current again once the guard has been extended, before or after this call. */
+    public synchronized void resume() {
+        held = false;
+        if (extended && extendedUntil - System.nanoTime() > 0) {
+            extend(extendedUntil);
+        }
+    }
+
     /** Times out the waiters that started before this time. */
     public void timeOut(long sinceNanos) {
+        if (!held) {
+            releaseBefore(sinceNanos);
+        }
+    }
+
+    /** Times out the waiters that have been held for too long. */
+    public void timeOutHeld(long nowNanos) {
+        releaseBefore(nowNanos - MAX_HELD_NANOS);
+    }
+
+    private void releaseBefore(long sinceNanos) {
         for (Waiting first = waiting.peek(); first != null; first = waiting.peek()) {
             if (first.sinceNanos - sinceNanos > 0) {
                 return;

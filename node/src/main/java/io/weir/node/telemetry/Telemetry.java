@@ -49,6 +49,16 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
         this.otlp = otlp;
         this.export = export;
         this.accessLog = accessLog;
+        registerOwn();
+    }
+
+    /** Drops all that has been registered, for a node that starts its features again. The counts of requests go on. */
+    public synchronized void forgetSources() {
+        sources.clear();
+        registerOwn();
+    }
+
+    private void registerOwn() {
         counter(
                 Metric.ACCESS_LOG_DROPPED.id,
                 Metric.ACCESS_LOG_DROPPED.help,

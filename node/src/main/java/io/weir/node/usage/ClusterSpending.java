@@ -2,9 +2,8 @@ package io.weir.node.usage;
 
 import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
-import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Release;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.Command;
@@ -37,7 +36,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -64,7 +62,7 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     private static final int COST = 4;
 
-    private final ActorSystem<?> system;
+    private final NodeScope scope;
     private final NodeCalls calls;
     private final ClusterLog log;
     private final ConsumerKeys keys;
@@ -81,17 +79,17 @@ public final class ClusterSpending implements Spending, SpendReports {
     private record Place(String table, String key) {}
 
     public ClusterSpending(ActorSystem<?> system, NodeCalls calls, ConsumerKeys keys, InstantSource clock) {
-        this.system = system;
+        scope = NodeScope.of(system);
         this.calls = calls;
         this.keys = keys;
         this.clock = clock;
         log = ClusterLog.get(system);
-        timer = Periodic.onDemand(system, "spending", INTERVAL, this::flush);
+        timer = new OnDemandTask(
+                "spending", INTERVAL, scope.mailbox("weir-spending").scheduler(), this::flush);
         calls.serve(FLUSH, any -> flushed());
-        CoordinatedShutdown.get(system.classicSystem())
-                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-spending", () -> flushed()
-                        .thenApply(done -> Done.getInstance())
-                        .completeOnTimeout(Done.getInstance(), 3, TimeUnit.SECONDS));
+        scope.onStop("weir-spending", () -> flushed()
+                .thenApply(done -> Done.getInstance())
+                .completeOnTimeout(Done.getInstance(), 3, TimeUnit.SECONDS));
     }
 
     @Override
@@ -184,7 +182,7 @@ public final class ClusterSpending implements Spending, SpendReports {
                 .map(table -> Rows.add(table.getKey(), table.getValue(), WIDTH, WIDTH))
                 .toArray(Rows[]::new);
         // Only an isolated node fails in time, and it has not sent the command.
-        written = log.writeRows(Command.of(parts), Duration.ofDays(1))
+        written = log.writeRows(Command.of(parts), ClusterLog.UNTIL_WRITTEN)
                 .handle((done, failure) -> {
                     if (failure != null) {
                         batch.forEach(this::count);
@@ -197,7 +195,7 @@ public final class ClusterSpending implements Spending, SpendReports {
     @Override
     public CompletionStage<SpendReport> completeReport(Query query) {
         // Nodes of 0.4.0 cannot be asked to write. Beside them, the report is about a second behind.
-        boolean asks = Members.of(system).allAtLeast(Release.V0_5_0);
+        boolean asks = scope.members().allAtLeast(Release.V0_5_0);
         return calls.survey(node -> (asks ? calls.call(node, FLUSH, true, FLUSH_TIMEOUT) : isReachable(node))
                         .thenCompose(written -> written
                                 ? CompletableFuture.completedFuture(true)

@@ -13,7 +13,6 @@ import io.weir.node.usage.ClusterUsage.Outcome;
 import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.ConsumerUsage;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -166,7 +165,7 @@ public final class DailyUsage {
                 .toArray(Rows[]::new);
         // An isolated node has not sent it. Otherwise the log repeats it without counting twice, however long that
         // takes.
-        return log.writeRows(Command.of(parts), Duration.ofDays(1)).handle((done, failure) -> {
+        return log.writeRows(Command.of(parts), ClusterLog.UNTIL_WRITTEN).handle((done, failure) -> {
             if (failure != null) {
                 takeBack(batch);
             }

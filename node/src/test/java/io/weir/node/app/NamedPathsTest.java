@@ -62,12 +62,12 @@ final class NamedPathsTest {
     })
     void aNodeNamesTheSettingThatLeadsToAFolderOrNowhere(String setting, String others) throws Exception {
         NodeSettings wrong = settings(Optional.empty(), others, setting, folder.toString());
-        assertThatThrownBy(() -> new WeirNode(wrong, Optional.empty()).run())
+        assertThatThrownBy(() -> new NodeProcess(wrong, Optional.empty()).run())
                 .hasMessage(setting + ": " + folder + " is a folder, not a file");
         if (!setting.equals("weir.admin.token-file")) { // this one is made
             Path nowhere = folder.resolve("nowhere.pem");
             NodeSettings missing = settings(Optional.empty(), others, setting, nowhere.toString());
-            assertThatThrownBy(() -> new WeirNode(missing, Optional.empty()).run())
+            assertThatThrownBy(() -> new NodeProcess(missing, Optional.empty()).run())
                     .hasMessage(setting + ": " + nowhere + " does not exist");
         }
     }

@@ -17,10 +17,10 @@ class WeirNodeTest {
     @Timeout(120)
     void aNodeThatIsAskedToEndBeforeItHasBegunEnds(@TempDir Path folder) throws Exception {
         List<String> sets = List.of("weir.node.data-dir=" + folder, "weir.admin.port=0");
-        WeirNode node = new WeirNode(
+        NodeProcess node = new NodeProcess(
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "early")),
                 Optional.empty());
-        node.leave();
+        node.stop();
         assertThat(node.run()).isZero();
     }
 }

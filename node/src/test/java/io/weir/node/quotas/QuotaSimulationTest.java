@@ -71,6 +71,36 @@ final class QuotaSimulationTest {
     }
 
     @Test
+    void aNodeThatJoinsAgainReturnsItsCreditAndCountsEachRequestOnce() {
+        Seeds.ofCommit(Scale.of(4, 300)).forEach(seed -> {
+            Run run = new Run(seed, 1_000_000, 20, 0);
+            for (int i = 0; i < 3; i++) {
+                run.scheduler.after((1_000 + run.random.nextLong(4_000)) * MS, run::cutOff);
+            }
+            run.scheduler.runUntil(12_000 * MS);
+            run.quiet = true;
+
+            assertThat(QuotaGrants.decode(run.grants).byRun().keySet()).isSubsetOf(run.running);
+            run.scheduler.runUntil(50_000 * MS);
+            assertThat(run.undecided).isZero();
+            assertThat(run.counted()).isEqualTo(run.admitted * run.cost);
+        });
+    }
+
+    @Test
+    void joiningAgainNeverExceedsTheQuotaAndLosesOnlyRequestsThatWaited() {
+        Seeds.ofCommit(Scale.of(15, 1_000)).forEach(seed -> {
+            Run run = new Run(seed, quota(seed), 1, 0);
+            for (int i = 0; i < 6; i++) {
+                run.scheduler.after(run.random.nextLong(2 * run.requests * MS), run::cutOff);
+            }
+            run.scheduler.runUntil(80_000 * MS);
+
+            assertThat(run.admitted).isBetween(run.requests - run.mayBeLost, run.requests);
+        });
+    }
+
+    @Test
     void theFirstRequestsOfManyKeysShareWritesAndWaitForNone() {
         Run run = new Run(1, 100_000, 1_000_000, 0);
         run.scheduler.runUntil(1_000 * MS);
@@ -91,10 +121,7 @@ final class QuotaSimulationTest {
         run.scheduler.runUntil(40_000 * MS);
         assertThat(run.members).allMatch(member -> member.ledger.isIdle());
         assertThat(QuotaGrants.decode(run.grants).byRun()).isEmpty();
-        assertThat(run.counts.values().stream()
-                        .mapToLong(history -> history.lastEntry().getValue())
-                        .sum())
-                .isEqualTo(run.admitted * run.cost);
+        assertThat(run.counted()).isEqualTo(run.admitted * run.cost);
     }
 
     private static final class Run {
@@ -135,8 +162,32 @@ final class QuotaSimulationTest {
         void crash() {
             Member old = members.get(random.nextInt(3));
             running.remove(old.run);
+            old.crashed = true;
             mayBeLost += requests / 1_000 + old.waiting;
             members.set(old.number, new Member(old.number));
+        }
+
+        /** The others remove a core node. Its step under way ends after its return, whether or not it has taken effect before. */
+        void cutOff() {
+            Member member = members.get(random.nextInt(2));
+            if (member.returnNanos > scheduler.now()) {
+                return;
+            }
+            long nanos = (100 + random.nextLong(3_000)) * MS;
+            member.returnNanos = scheduler.now() + nanos;
+            mayBeLost += member.waiting;
+            scheduler.after(nanos / 3, () -> running.remove(member.run));
+            scheduler.after(nanos / 2, () -> {
+                member.run = ++serial;
+                member.ledger.continueAs(member.run);
+            });
+            scheduler.after(nanos - 1, () -> running.add(member.run));
+        }
+
+        long counted() {
+            return counts.values().stream()
+                    .mapToLong(history -> history.lastEntry().getValue())
+                    .sum();
         }
 
         long count(long id, long at) {
@@ -179,11 +230,13 @@ final class QuotaSimulationTest {
         /** The last of them is an edge node. */
         private final class Member implements QuotaCredit.Counts {
             final int number;
-            final long run = ++serial;
+            long run = ++serial;
             final QuotaLedger ledger = new QuotaLedger(run);
             final QuotaAccount account =
                     new QuotaAccount(1, requests * cost + cost - 1, cost, false, Long.MAX_VALUE / 2, "~quota");
             long applied = -1;
+            long returnNanos;
+            boolean crashed;
             long waiting;
 
             Member(int number) {
@@ -208,14 +261,14 @@ final class QuotaSimulationTest {
 
             void after(long nanos, Runnable action) {
                 scheduler.after(nanos, () -> {
-                    if (running.contains(run)) {
+                    if (!crashed) {
                         action.run();
                     }
                 });
             }
 
             void follow() {
-                applied = index;
+                applied = scheduler.now() < returnNanos ? applied : index;
                 after(random.nextLong((loss > 0 && random.nextInt(50) == 0 ? 3_000 : 5) * MS), this::follow);
             }
 
@@ -256,19 +309,31 @@ final class QuotaSimulationTest {
 
             void advance() {
                 ledger.next(this, members.size(), scheduler.now(), 0)
-                        .ifPresent(step -> scheduler.after(random.nextLong(4 * MS), () -> {
-                            boolean fails = random.nextDouble() < loss;
-                            Runnable end = fails && random.nextBoolean() ? () -> {} : take(step);
-                            after(random.nextLong((fails ? 500 : 4) * MS), () -> {
-                                (fails ? (Runnable) ledger::onFailure : end).run();
-                                advance();
-                            });
-                        }));
+                        .ifPresent(step -> scheduler.after(
+                                random.nextLong(4 * MS),
+                                () -> whenConnected(() -> {
+                                    boolean fails = random.nextDouble() < loss;
+                                    Runnable end = fails && random.nextBoolean() ? () -> {} : take(step);
+                                    after(
+                                            random.nextLong((fails ? 500 : 4) * MS),
+                                            () -> whenConnected(() -> {
+                                                (fails ? (Runnable) ledger::onFailure : end).run();
+                                                advance();
+                                            }));
+                                })));
+            }
+
+            void whenConnected(Runnable action) {
+                if (scheduler.now() < returnNanos) {
+                    scheduler.after(returnNanos - scheduler.now(), () -> whenConnected(action));
+                } else {
+                    action.run();
+                }
             }
 
             Runnable take(QuotaLedger.Step step) {
                 if (step instanceof QuotaLedger.Write write) {
-                    return apply(ledger, QuotaRows.command(write, run));
+                    return apply(ledger, QuotaRows.command(write));
                 }
                 if (step instanceof QuotaLedger.Peek peek) {
                     List<Long> found = peek.keys().stream()

@@ -5,6 +5,7 @@ import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.StalenessGuard;
@@ -23,17 +24,26 @@ import org.slf4j.LoggerFactory;
 /** Cluster-wide revocations, stored in replicated entries and looked up in a local index. Thread-safe. */
 public final class ClusterRevocations implements RevocationService {
 
+    private static final String SET = "revocations";
     private static final Duration FORGET_EVERY = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
 
-    private final RevocationIndex index = new RevocationIndex();
+    private final RevocationIndex index;
     private final StalenessGuard operators = new StalenessGuard();
     private final SharedEntries entries;
 
     private ClusterRevocations(ActorSystem<?> system) {
-        index.consumers = ClusterLog.get(system)::tableVersion;
-        entries = SharedEntries.start(system, "revocations", this::changed);
+        // Streams that are open when the node joins again go on being checked against it.
+        index = NodeScope.of(system).keep(RevocationIndex.class, () -> follow(ClusterLog.get(system)));
+        entries = SharedEntries.start(system, SET, texts -> {});
         Periodic.start(system, "expired-revocations", FORGET_EVERY, () -> forgetExpired(system));
+    }
+
+    private static RevocationIndex follow(ClusterLog log) {
+        RevocationIndex index = new RevocationIndex();
+        index.consumers = log::tableVersion;
+        log.subscribeLasting(SET, texts -> changed(index, texts));
+        return index;
     }
 
     /** Call before the node joins. */
@@ -61,7 +71,7 @@ public final class ClusterRevocations implements RevocationService {
         return revocation == null ? id : EnumNames.of(revocation.kind()) + " " + revocation.value();
     }
 
-    private void changed(Map<String, String> texts) {
+    private static void changed(RevocationIndex index, Map<String, String> texts) {
         texts.forEach((id, text) -> {
             Revocation revocation = text.isEmpty() ? null : RevocationCodec.parse(id, text);
             if (revocation != null) {

@@ -35,7 +35,7 @@ final class SlotClient {
     private static final long SWEEP_INTERVAL = 1000 * SlotTimes.MILLISECOND;
     private static final int MAX_CLAIMS = 500;
 
-    private final String self;
+    private String self;
     private final SlotInbox inbox;
     private final BiConsumer<String, SlotMessage> network;
     private final Map<SlotKey, Gate> gates = new HashMap<>();
@@ -76,6 +76,14 @@ final class SlotClient {
         this.foundNanos = nowNanos;
         this.sweptNanos = nowNanos;
         inbox.leaseEndNanos = nowNanos;
+    }
+
+    void continueAs(String member, long nowNanos) {
+        self = member;
+        leaving = false;
+        isolated = false;
+        searchedNanos = 0;
+        forgetSlots(nowNanos);
     }
 
     void members(List<String> reachableCores, int count) {

@@ -38,13 +38,13 @@ public final class SlotNode {
      */
     public record Hold(long endNanos, int queue, double ratePerSecond) {}
 
-    private final String self;
+    private String self;
     private final SlotInbox inbox;
     private final BiConsumer<String, SlotMessage> network;
     private final Queue<SlotMessage> local = new ArrayDeque<>();
     private final SlotClient client;
-    private final SlotLedger ledger;
-    private final CoordinatorTerm term;
+    private SlotLedger ledger;
+    private CoordinatorTerm term;
     /** The last claims of each node, while this one is a candidate. */
     private final Map<String, Claims> deferred = new LinkedHashMap<>();
 
@@ -61,6 +61,20 @@ public final class SlotNode {
         this.ledger = new SlotLedger(self, this::send);
         this.term = new CoordinatorTerm(self, this::send, ledger::clear, nowNanos);
         this.tickedNanos = nowNanos;
+    }
+
+    public boolean is(String member) {
+        return self.equals(member);
+    }
+
+    /** This node has joined again as another member. It has no lease and no term, and claims the slots of its running requests. */
+    public void continueAs(String member, long nowNanos) {
+        self = member;
+        local.clear();
+        deferred.clear();
+        ledger = new SlotLedger(member, this::send);
+        term = new CoordinatorTerm(member, this::send, ledger::clear, nowNanos);
+        client.continueAs(member, nowNanos);
     }
 
     private void send(String member, SlotMessage message) {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListenerSet {
     private final ListenerBinder binder;
-    private final ListenerTlsManager tls;
+    private ListenerTlsManager tls;
     private Map<Key, BoundListener> live = new LinkedHashMap<>();
     private Map<String, InetSocketAddress> listening = Map.of();
     private final Map<Key, Http3Listener> http3 = new LinkedHashMap<>();
@@ -43,6 +43,7 @@ public final class ListenerSet {
     private final List<Http3Listener> draining = new ArrayList<>();
 
     private @Nullable BoundListener peerListener;
+    private volatile @Nullable Supplier<SslContext> peerTls;
     private boolean closed;
 
     /** A listener's identity across revisions: its address, or its name if the port is 0. */
@@ -56,6 +57,11 @@ public final class ListenerSet {
     public ListenerSet(List<LoopExchanges> traffic, int portOffset, ListenerTlsManager tls) {
         this.binder = new ListenerBinder(traffic, portOffset);
         this.tls = tls;
+    }
+
+    /** For the revisions that are staged from now on. */
+    public synchronized void setTls(ListenerTlsManager next) {
+        tls = next;
     }
 
     /** Sockets of a revision that may go live. Exactly one of the two is called. */
@@ -169,7 +175,7 @@ public final class ListenerSet {
     }
 
     /**
-     * Opens the peer listener until this set is closed. Blocks; never call on an event loop.
+     * Opens the peer listener until this set is closed. If it is open, it gets the route and keeps its connections. Blocks; never call on an event loop.
      *
      * @param own handles every request
      * @param secured null for plaintext
@@ -177,7 +183,16 @@ public final class ListenerSet {
      */
     public synchronized InetSocketAddress openPeerListener(
             Listener listener, RoutePlan own, @Nullable Supplier<SslContext> secured) {
-        BoundListener bound = binder.bind(listener, new ListenerState(listener, own), secured);
+        peerTls = secured;
+        BoundListener open = peerListener;
+        if (open != null) {
+            open.gate().serve(listener, own);
+            return open.local();
+        }
+        BoundListener bound = binder.bind(
+                listener,
+                new ListenerState(listener, own),
+                secured == null ? null : () -> Objects.requireNonNull(peerTls).get());
         peerListener = bound;
         bound.accept();
         return bound.local();

@@ -20,6 +20,7 @@ import io.weir.node.state.RequestTrace;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
+import io.weir.node.state.StalenessGuard;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -267,11 +268,12 @@ public final class Exchange {
         }
     }
 
-    /** Waits for resynchronization after a pause, during which the configuration may have changed. */
+    /** Waits for resynchronization after a pause or a removal, during which the configuration may have changed. */
     private void awaitSnapshot(ListenerState.Settings terms) {
         enter(Phase.AWAIT);
         progress.awaited = true;
-        client().setDeadline(record.startNanos + AWAIT_NANOS);
+        // The guard ends the wait sooner.
+        client().setDeadline(record.startNanos + StalenessGuard.MAX_HELD_NANOS + AWAIT_NANOS);
         loop.snapshots()
                 .freshness()
                 .await(record.startNanos, loop.events(), current -> continueWith(() -> onSnapshot(terms, current)));
@@ -547,8 +549,7 @@ public final class Exchange {
         CredentialLifetime lifetime = identity.lifetime();
         long end = lifetime.endMillis();
         return end != Long.MAX_VALUE && System.currentTimeMillis() >= end
-                || isCheckOutdated(lifetime)
-                        && loop.snapshots().current().routing().isRevoked(lifetime);
+                || isCheckOutdated(lifetime) && traffic.isRevoked(lifetime);
     }
 
     private void denyCredential() {

@@ -117,6 +117,11 @@ public final class ListenerState {
         this.tls = null;
     }
 
+    /** Replaces the route of an internal listener. */
+    public void serve(Listener listener, RoutePlan own) {
+        settings = Settings.of(listener, null, own);
+    }
+
     /** Applies a new revision. */
     public void update(Listener listener, @Nullable ListenerTlsContext newTls) {
         settings = Settings.of(listener, newTls, null);

@@ -15,7 +15,6 @@ import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.InUse;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.LogThrottle;
@@ -23,6 +22,7 @@ import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class LoopExchanges {
 
     private final LoopContext loop;
     private final UpstreamPools pools;
-    private final AcmeChallengeResponder challenges;
+    private AcmeChallengeResponder challenges;
     private final Set<OpenConnection> connections = new HashSet<>();
 
     /** Of the exchanges that go on although their client has left. */
@@ -111,6 +111,26 @@ public final class LoopExchanges {
 
     AcmeChallengeResponder challenges() {
         return challenges;
+    }
+
+    public void setCertificates(Certificates certificates) {
+        challenges = new AcmeChallengeResponder(certificates);
+    }
+
+    /**
+     * A node that joins again cannot read its stored consumers for a moment. It confirms no change meanwhile, and the version of the
+     * credential rises afterwards, so that it is checked again.
+     */
+    boolean isRevoked(CredentialLifetime credential) {
+        Snapshots snapshots = loop.snapshots();
+        try {
+            return snapshots.current().routing().isRevoked(credential);
+        } catch (UncheckedIOException e) {
+            if (snapshots.freshness().isHeld()) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     IdentifiedExchanges identified() {
@@ -354,24 +374,24 @@ public final class LoopExchanges {
             CredentialLifetime credentialLifetime = some.credentialLifetime;
             long known = credentialLifetime == null ? version : credentialLifetime.version();
             long live = traffic.loop().snapshots().current().revision();
+            lookLater();
             if (known != version || live != revision || now >= nextMillis) {
                 version = known;
                 revision = live;
                 nextMillis = now + LOOK_ANYWAY_MILLIS;
                 lookAtAll(now);
             }
-            lookLater();
         }
 
         private void lookAtAll(long now) {
             List<Exchange> over = new ArrayList<>();
-            Routing live = traffic.loop().snapshots().current().routing();
+
             for (Exchange exchange = first; exchange != null; exchange = exchange.nextIdentified) {
                 CredentialLifetime credentialLifetime = exchange.credentialLifetime;
                 long end = credentialLifetime == null
                         ? Long.MAX_VALUE
                         : exchange.credentialDeadline(credentialLifetime.endMillis(), now);
-                if (credentialLifetime != null && live.isRevoked(credentialLifetime) || now >= end) {
+                if (credentialLifetime != null && traffic.isRevoked(credentialLifetime) || now >= end) {
                     over.add(exchange);
                 } else {
                     nextMillis = Math.min(nextMillis, end);

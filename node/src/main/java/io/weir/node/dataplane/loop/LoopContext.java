@@ -41,7 +41,7 @@ public final class LoopContext {
     private final int index;
     private final EventLoop events;
     private final Sockets sockets;
-    private final Snapshots snapshots;
+    private volatile Snapshots snapshots;
     private final BalancingPicker picker;
     private final TrafficRecorder recorder;
     private final LoopTimer timer = new LoopTimer(System.nanoTime(), this::wake);
@@ -194,6 +194,11 @@ public final class LoopContext {
 
     public Snapshots snapshots() {
         return snapshots;
+    }
+
+    /** Any thread. */
+    public void setSnapshots(Snapshots next) {
+        snapshots = next;
     }
 
     public BalancingPicker picker() {

@@ -78,6 +78,12 @@ public record QuotaGrants(String version, String resets, Map<Long, Holding> byRu
         return new QuotaGrants(version, resets, next);
     }
 
+    QuotaGrants without(Set<Long> runs) {
+        Map<Long, Holding> next = new HashMap<>(byRun);
+        next.keySet().removeAll(runs);
+        return new QuotaGrants(version, resets, next);
+    }
+
     /** The credit of the runs that are not among these. */
     public long lost(QuotaAccount account, Set<Long> running) {
         return sum(account, (run, grant) -> !running.contains(run));

@@ -8,6 +8,7 @@ import io.weir.node.quotas.decide.QuotaGrants.Observation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * count that it knows, and reports all keys in one write. All credit together stays within the last 1 % of the quota, and a key that
  * has reached this part gets none. Its requests are <b>claims</b>, which the log grants up to a ceiling: the quota, less the credit of
  * each node that may not know yet. A node that has crashed never will, so its credit is lost.
+ *
+ * <p>The log has the credit under the <b>run</b>, the node's id as a member. A node that was removed joins again under another. Its next
+ * write moves the credit there, and reports all that it has admitted meanwhile.
  *
  * <p>One {@link Step} is under way at a time.
  */
@@ -57,7 +61,10 @@ public final class QuotaLedger {
     private static final int MAX_OBSERVED = 50_000;
 
     public final QuotaCredit credit = new QuotaCredit();
-    private final long run;
+
+    /** Earlier runs of this process whose credit the log may still have. */
+    private final Set<Long> formerRuns = new HashSet<>();
+
     private final Set<QuotaAccount> accounts = new LinkedHashSet<>();
     private final Set<Waiter> waiters = new LinkedHashSet<>();
 
@@ -65,6 +72,8 @@ public final class QuotaLedger {
     private final Map<QuotaKey, Observation> observed = new LinkedHashMap<>();
 
     private Map<QuotaKey, Long> unreported = new HashMap<>();
+    private long run;
+    private long nextRun;
     private @Nullable QuotaGrants grants;
     private Set<Long> running = Set.of();
     private @Nullable Step step;
@@ -98,6 +107,7 @@ public final class QuotaLedger {
      * @param claims the first {@code reports} of them have no ceiling
      */
     public record Write(
+            long run,
             Optional<QuotaGrants> expected,
             Optional<String> version,
             Holding holding,
@@ -126,6 +136,23 @@ public final class QuotaLedger {
     /** @param run the incarnation of this node */
     public QuotaLedger(long run) {
         this.run = run;
+        nextRun = run;
+    }
+
+    /** This node joins again under another run. It goes on using its credit, which the log has under one run or the other. */
+    public void continueAs(long next) {
+        nextRun = next;
+    }
+
+    /** Only between two steps, so that the result of a write belongs to the run that has made it. */
+    private void changeRun() {
+        if (run != nextRun) {
+            if (holds) {
+                formerRuns.add(run);
+            }
+            run = nextRun;
+            outdated = true;
+        }
     }
 
     /**
@@ -246,6 +273,7 @@ public final class QuotaLedger {
         if (step != null || failures > 0 && nowNanos - stepNanos < PAUSE_NANOS) {
             return Optional.empty();
         }
+        changeRun();
         waiters.removeIf(waiter -> decidesLocally(waiter, local));
         credit.drain(unreported);
         QuotaGrants known = grants;
@@ -276,6 +304,7 @@ public final class QuotaLedger {
         long silence = nowNanos - writtenNanos;
         boolean due = ready.size() > unknown.size()
                 || credit.isUrgent()
+                || !formerRuns.isEmpty()
                 || credits.entrySet().stream().anyMatch(next -> next.getValue() != next.getKey().credit)
                 || !unreported.isEmpty() && (silence >= REPORT_NANOS || stopping)
                 || holds && (silence >= HEARTBEAT_NANOS || stopping);
@@ -364,8 +393,10 @@ public final class QuotaLedger {
         claiming = ready;
         writtenNanos = nowNanos;
         holds |= raises;
-        List<Long> expired = planned.expired(nowMillis);
+        List<Long> expired = new ArrayList<>(planned.expired(nowMillis));
+        expired.addAll(formerRuns);
         return new Write(
+                run,
                 raises || !ready.isEmpty() || !expired.isEmpty() ? Optional.of(planned) : Optional.empty(),
                 raises ? Optional.of(run + ":" + ++versions) : Optional.empty(),
                 holding,
@@ -381,11 +412,13 @@ public final class QuotaLedger {
             observed.clear();
             waiters.forEach(waiter -> waiter.count = QuotaCredit.UNKNOWN);
         }
-        grants = read;
+        // This node knows what its former runs have used, and its next write replaces them.
+        QuotaGrants others = read.without(formerRuns);
+        grants = others;
         running = reachable;
         readNanos = nowNanos;
         outdated = false;
-        accounts.forEach(account -> account.lost = read.lost(account, reachable));
+        accounts.forEach(account -> account.lost = others.lost(account, reachable));
         end();
     }
 
@@ -424,6 +457,7 @@ public final class QuotaLedger {
             write.expired.forEach(byRun::remove);
             grants = new QuotaGrants(write.version.orElse(before.version()), before.resets(), byRun);
         });
+        formerRuns.clear();
         holds = !write.holding.grants().isEmpty();
         for (int i = write.reports; i < write.claims.size(); i++) {
             conclude(claiming.get(i - write.reports), !refused.contains(i), counts.get(i));

@@ -184,6 +184,33 @@ class SlotSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void theRunningRequestsOfANodeThatJoinsAgainCountAgain(int removed) {
+        SlotWorld world = new SlotWorld(12, 3, 0, limit(3, 5));
+        Node node = world.nodes.get(removed);
+        world.serviceMillis = () -> 30_000;
+        world.send(removed, 0, NORMAL, 0);
+        world.send(removed, 0, NORMAL, 1);
+        world.runUntil(1000);
+        world.isCut = (from, to) -> (from == removed) != (to == removed);
+        world.runUntil(8000);
+        leave(node, 1);
+        world.runUntil(9000);
+
+        node.run(0, () -> {
+            node.logic.continueAs(String.valueOf(removed), node.nanos());
+            node.step();
+        });
+        world.isCut = (from, to) -> false;
+        world.serviceMillis = () -> 50;
+        world.load(12_000, 16_000, 40);
+        world.runUntil(17_000);
+
+        assertThat(world.peak).isEqualTo(3);
+        assertThat(world.arrived(12_000, 16_000)).anyMatch(one -> one.node.equals(node) && !one.isRejected());
+    }
+
     @Test
     void aNodeThatWakesHasLostItsSlots() {
         SlotWorld world = new SlotWorld(11, 3, 0, limit(2, 5));

@@ -1,0 +1,60 @@
+package io.weir.node.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** While a removed node joins again. {@code PauseDetectorTest} has the pauses. */
+class StalenessGuardTest {
+    private final long now = System.nanoTime();
+    private final long tomorrow = now + TimeUnit.DAYS.toNanos(1);
+    private final StalenessGuard guard = new StalenessGuard();
+    private final List<Boolean> outcomes = new ArrayList<>();
+
+    @BeforeEach
+    void holdARequest() {
+        guard.hold(now);
+        guard.await(now, Runnable::run, outcomes::add);
+    }
+
+    @Test
+    void thePauseDetectorNeitherReleasesNorEndsAHeldRequest() {
+        guard.extend(tomorrow);
+        guard.timeOut(tomorrow);
+
+        assertThat(guard.isStale(now)).isTrue();
+        assertThat(outcomes).isEmpty();
+
+        guard.resume();
+        assertThat(outcomes).containsExactly(true);
+    }
+
+    @Test
+    void requestsGoOnOnlyOnceAPauseDetectorRunsAgain() {
+        guard.resume();
+        assertThat(outcomes).isEmpty();
+
+        guard.extend(tomorrow);
+        assertThat(outcomes).containsExactly(true);
+    }
+
+    @Test
+    void aRequestIsHeldForALimitedTime() {
+        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS - 1);
+        assertThat(outcomes).isEmpty();
+
+        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS);
+        assertThat(outcomes).containsExactly(false);
+    }
+
+    @Test
+    void aStopEndsTheHeldRequests() {
+        guard.end();
+
+        assertThat(outcomes).containsExactly(false);
+    }
+}
