@@ -38,13 +38,13 @@ final class AuditStore {
     /** Entries have 0.4 to 2 KB. */
     static final int MAX_ENTRIES = 10_000;
 
-    /** Each move reads the index, so it waits for this many entries. */
+    /** Each move reads the index, so it waits for this many entries, and for the {@link #INTERVAL}. */
     static final int MIN_BATCH = 64;
 
-    private static final int MAX_BATCH = 500;
+    private static final int MAX_BATCH = 1_000;
     private static final int EVICT_ABOVE = MAX_ENTRIES + MAX_ENTRIES / 10;
     private static final int SHARE_OF_REFUSALS = 5;
-    private static final Duration INTERVAL = Duration.ofMillis(100);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(AuditStore.class);
 
     private final ActorSystem<?> system;
@@ -128,8 +128,7 @@ final class AuditStore {
     /** Returns whether it has to be repeated. Blocks. */
     private boolean move() {
         while (isDue()) {
-            Command command =
-                    plan(unmoved(), AuditRows.index(log.table(AuditRows.TABLE)), allReadTheTable());
+            Command command = plan(unmoved(), AuditRows.index(log.table(AuditRows.TABLE)), allReadTheTable());
             if (command.changes().isEmpty() && command.rows().isEmpty()) {
                 return false;
             }
@@ -140,7 +139,7 @@ final class AuditStore {
                     .orTimeout(2 * ClusterLog.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .handle((done, failure) -> failure == null)
                     .join();
-            if (!applied) {
+            if (!applied || command.changes().size() < MAX_BATCH) {
                 return true;
             }
         }
