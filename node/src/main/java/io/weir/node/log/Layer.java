@@ -221,6 +221,8 @@ final class Layer {
     List<Row> sorted() {
         Store now = store;
         int[] addresses = now.addresses().toArray();
+        // In the order of their changes, neighbours share a page, and a sorted batch is sorted already.
+        Arrays.sort(addresses);
         sort(now, addresses.clone(), addresses, 0, addresses.length);
         return new AbstractList<>() {
             @Override
@@ -241,8 +243,10 @@ final class Layer {
             int middle = (start + end) >>> 1;
             sort(store, to, from, start, middle);
             sort(store, to, from, middle, end);
+            boolean ordered = store.compare(from[middle - 1], from[middle]) <= 0;
             for (int i = start, left = start, right = middle; i < end; i++) {
-                boolean first = right == end || left < middle && store.compare(from[left], from[right]) <= 0;
+                boolean first =
+                        right == end || left < middle && (ordered || store.compare(from[left], from[right]) <= 0);
                 to[i] = from[first ? left++ : right++];
             }
         }

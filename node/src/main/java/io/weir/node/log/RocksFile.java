@@ -14,14 +14,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.Cache;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.CompressionType;
 import org.rocksdb.EnvOptions;
-import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
-import org.rocksdb.LRUCache;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -52,37 +49,27 @@ final class RocksFile implements TableFile {
 
     /** Use it after {@link #load}. The objects are shared, and live as long as the process. */
     private static final class Library {
-        private static final int CACHE_BYTES = 16 << 20;
+        /** The index and the filter of each file stay in memory: about 1.5 bytes a row. */
+        static final Options FILTERED = options(new BlockBasedTableConfig().setFilterPolicy(new BloomFilter(10)));
 
-        static final Options CACHED = options(cached(new LRUCache(CACHE_BYTES)));
-
-        /**
-         * Requests read these tables, so they do without the locks of a cache. Their indexes and filters stay in memory. The files must
-         * not be mapped: a mapped filter is verified only once, and a read error would end the process.
-         */
-        static final Options UNCACHED = options(new BlockBasedTableConfig().setNoBlockCache(true));
+        static final Options UNFILTERED = options(new BlockBasedTableConfig());
 
         /** Opens each file when it is needed, so that one damaged file does not hide the others. */
         static final Options LENIENT =
-                new Options(CACHED).setParanoidChecks(false).setMaxOpenFiles(100);
+                new Options(UNFILTERED).setParanoidChecks(false).setMaxOpenFiles(100);
 
-        static final ReadOptions LOOKUP = new ReadOptions();
-        static final ReadOptions SCAN = new ReadOptions().setFillCache(false);
+        static final ReadOptions LATEST = new ReadOptions();
 
-        private static BlockBasedTableConfig cached(Cache cache) {
-            return new BlockBasedTableConfig()
-                    .setBlockCache(cache)
-                    .setCacheIndexAndFilterBlocks(true)
-                    .setIndexType(IndexType.kTwoLevelIndexSearch)
-                    .setPartitionFilters(true);
-        }
-
+        /**
+         * Requests read tables, so they do without the locks of a cache. The files must not be mapped: a mapped filter is verified only
+         * once, and a read error would end the process.
+         */
         private static Options options(BlockBasedTableConfig blocks) {
             Options options = new Options()
                     .setCreateIfMissing(true)
                     // Part of the stored format: a later version of the library must not write what this one cannot
                     // read.
-                    .setTableFormatConfig(blocks.setFormatVersion(6).setFilterPolicy(new BloomFilter(10)))
+                    .setTableFormatConfig(blocks.setFormatVersion(6).setNoBlockCache(true))
                     .setCompressionType(CompressionType.NO_COMPRESSION)
                     .setMaxBytesForLevelBase(64 << 20)
                     .setTargetFileSizeBase(32 << 20)
@@ -125,11 +112,12 @@ final class RocksFile implements TableFile {
     /** @param writable otherwise nothing in the folder changes. If so, a missing database is created */
     static RocksFile open(String table, Path folder, boolean writable) throws IOException {
         load();
-        boolean ofRequests = !table.startsWith(Change.UNFOLLOWED) && !Table.isArchive(table);
+        // The counts of past periods are only scanned, and would hold most of the filters.
+        boolean filtered = writable || !table.startsWith(Change.UNFOLLOWED);
         if (writable) {
             PrivateFiles.createFolder(folder);
         }
-        return open(folder, ofRequests ? Library.UNCACHED : Library.CACHED, writable);
+        return open(folder, filtered ? Library.FILTERED : Library.UNFILTERED, writable);
     }
 
     private static RocksFile open(Path folder, Options options, boolean writable) throws IOException {
@@ -149,7 +137,7 @@ final class RocksFile implements TableFile {
     /** Reads all of a database that nothing writes to, and returns its position. */
     static Position verify(Path folder) throws IOException {
         load();
-        RocksFile file = open(folder, Library.CACHED, false);
+        RocksFile file = open(folder, Library.FILTERED, false);
         try {
             file.db.verifyChecksum();
             return file.position();
@@ -195,7 +183,7 @@ final class RocksFile implements TableFile {
 
     @Override
     public byte[] get(byte[] key) {
-        return get(Library.LOOKUP, key);
+        return get(Library.LATEST, key);
     }
 
     private byte[] get(ReadOptions read, byte[] key) {
@@ -209,7 +197,7 @@ final class RocksFile implements TableFile {
 
     @Override
     public List<Row> scan(byte[] from, int limit) {
-        return scan(Library.SCAN, from, limit);
+        return scan(Library.LATEST, from, limit);
     }
 
     private List<Row> scan(ReadOptions read, byte[] from, int limit) {
@@ -228,7 +216,7 @@ final class RocksFile implements TableFile {
     @Override
     public TableDisk.Fixed fix() {
         Snapshot snapshot = db.getSnapshot();
-        ReadOptions read = new ReadOptions().setFillCache(false).setSnapshot(snapshot);
+        ReadOptions read = new ReadOptions().setSnapshot(snapshot);
         return new TableDisk.Fixed() {
             @Override
             public byte[] get(byte[] key) {
@@ -325,14 +313,14 @@ final class RocksFile implements TableFile {
             int gaps = 0;
             byte[] last = POSITION;
             for (byte[] from = FIRST_KEY; from.length > 0; gaps++) {
-                try (RocksIterator rows = file.db.newIterator(Library.SCAN)) {
+                try (RocksIterator rows = file.db.newIterator(Library.LATEST)) {
                     for (rows.seekForPrev(from);
                             rows.isValid() && Arrays.compareUnsigned(rows.key(), last) > 0;
                             rows.prev()) {
                         to.accept(new Row(rows.key(), rows.value()));
                     }
                 }
-                try (RocksIterator rows = file.db.newIterator(Library.SCAN)) {
+                try (RocksIterator rows = file.db.newIterator(Library.LATEST)) {
                     last = from;
                     for (rows.seek(from); rows.isValid(); rows.next()) {
                         last = rows.key();
@@ -355,7 +343,7 @@ final class RocksFile implements TableFile {
         for (int length = key.length; length > 0; length--) {
             byte[] candidate = Arrays.copyOf(key, length);
             while (++candidate[length - 1] != 0) {
-                try (RocksIterator rows = db.newIterator(Library.SCAN)) {
+                try (RocksIterator rows = db.newIterator(Library.LATEST)) {
                     rows.seek(candidate);
                     rows.status();
                     return candidate;

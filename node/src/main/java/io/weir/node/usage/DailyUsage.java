@@ -18,6 +18,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,8 @@ public final class DailyUsage {
         Map<Long, List<Row>> byDay = new TreeMap<>();
         batch.forEach((subject, counts) -> byDay.computeIfAbsent(subject.day, day -> new ArrayList<>())
                 .add(new Row(key(subject.consumer, subject.key), Row.counts(counts))));
+        // Each voter then reads its table from one end to the other.
+        byDay.values().forEach(rows -> rows.sort(Comparator.comparing(Row::key, Arrays::compareUnsigned)));
         if (!byDay.containsKey(lastDay)) {
             lastDay = clock.instant().getEpochSecond() / DAY_SECONDS;
             log.dropExpired(clock.instant());
