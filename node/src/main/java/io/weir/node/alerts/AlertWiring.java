@@ -54,7 +54,6 @@ public final class AlertWiring {
     private final Membership membership;
     private final NodeCalls calls;
     private final Snapshots snapshots;
-
     private final ClusterErrors errors;
     private final AlertSender sender;
 
@@ -84,7 +83,6 @@ public final class AlertWiring {
         ActorSystem<?> system = membership.system();
         states = ConditionalEntries.start(system, STATES);
         oldStates = new OldAlerts(folder.resolve("alerts"), calls);
-
         sender = new AlertSender(
                 outbound,
                 new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),

@@ -107,9 +107,9 @@ final class WeirNode implements RejoinLoop.Node {
     private final NodeSettings settings;
     private final Optional<Configuration> document;
     private final boolean forced;
-
     private final StartClock startClock = new StartClock();
     private final Snapshots snapshots;
+
     /** Starts after coordinated shutdown, whose phases have their own timeouts. */
     private static final int LAST_GRACE_SECONDS = 2;
 

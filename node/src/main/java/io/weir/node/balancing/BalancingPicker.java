@@ -78,8 +78,7 @@ public final class BalancingPicker implements Balancer.Request {
         endpoints = upstream.endpoints();
         load = loopLoad;
         boolean panic = Eligibility.panic(upstream);
-        Sticky.Cookie cookie = upstream.model().sticky().orElse(null) instanceof Sticky.Cookie c ? c : null;
-        String session = cookie == null ? exchange.stuckTo() : cookieSession(upstream, cookie, exchange);
+        String session = session(upstream, exchange);
         EndpointPlan kept = session == null ? null : Eligibility.ofSession(endpoints, session, excludedMask, panic);
         if (kept != null && (panic || !kept.status().movesSessions())) {
             return kept;
@@ -96,6 +95,18 @@ public final class BalancingPicker implements Balancer.Request {
         EndpointPlan chosen = endpoints[index];
         beginSession(upstream, chosen, exchange);
         return chosen;
+    }
+
+    /** The id of the endpoint of the request's session, by cookie or by key. */
+    private @Nullable String session(UpstreamPlan upstream, CoreContext exchange) {
+        return upstream.model().sticky().orElse(null) instanceof Sticky.Cookie cookie
+                ? cookieSession(upstream, cookie, exchange)
+                : exchange.stuckTo();
+    }
+
+    public boolean hasSessionAt(UpstreamPlan upstream, EndpointPlan endpoint, CoreContext exchange) {
+        String session = session(upstream, exchange);
+        return session != null && endpoint.isCalled(session);
     }
 
     /** Sets the cookie for this endpoint, if the upstream has session cookies. */
@@ -120,9 +131,7 @@ public final class BalancingPicker implements Balancer.Request {
             int random) {
         EndpointPlan[] all = upstream.endpoints();
         boolean panic = Eligibility.panic(upstream);
-        String session = upstream.model().sticky().orElse(null) instanceof Sticky.Cookie cookie
-                ? cookieSession(upstream, cookie, exchange)
-                : exchange.stuckTo();
+        String session = session(upstream, exchange);
         EndpointPlan kept = session == null ? null : Eligibility.ofSession(all, session, excludedMask, panic);
         if (kept != null && (panic || !kept.status().movesSessions())) {
             return List.of(kept);

@@ -56,7 +56,6 @@ public final class ClusterQuotas {
     private final ClusterLog log;
     private final InstantSource clock;
     private final FormerQuotas former;
-
     private final QuotaLedger ledger;
     private final Mailbox mailbox;
     private final OnDemandTask ticks;

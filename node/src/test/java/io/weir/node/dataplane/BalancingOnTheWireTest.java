@@ -85,6 +85,30 @@ final class BalancingOnTheWireTest {
     }
 
     @Test
+    void aSessionStaysWhenItsEndpointClosesAnIdleConnection() {
+        try (TestBackend one = closingAtTheSecondRequest("one");
+                TestBackend two = closingAtTheSecondRequest("two");
+                TestGateway gateway = TestGateway.single(
+                        Documents.to(one, two).upstream("sticky: { cookie: s }").toString());
+                WireClient client = gateway.client()) {
+            WireMessage first = client.get("/");
+            for (int i = 0; i < 3; i++) {
+                WireMessage next = client.get("/", cookie(first));
+                assertThat(next.body()).isEqualTo(first.body());
+                assertThat(next.values("Set-Cookie")).isEmpty();
+            }
+        }
+    }
+
+    private static TestBackend closingAtTheSecondRequest(String body) {
+        return TestBackend.on(InetAddress.getLoopbackAddress(), connection -> {
+            connection.head();
+            connection.write("HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+            connection.head();
+        });
+    }
+
+    @Test
     void anEndpointThatMayNotBeUsedGetsNothing() {
         try (TestBackend one = TestBackend.saying("one");
                 TestBackend two = TestBackend.saying("two");

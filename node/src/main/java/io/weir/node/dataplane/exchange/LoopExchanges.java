@@ -385,7 +385,6 @@ public final class LoopExchanges {
 
         private void lookAtAll(long now) {
             List<Exchange> over = new ArrayList<>();
-
             for (Exchange exchange = first; exchange != null; exchange = exchange.nextIdentified) {
                 CredentialLifetime credentialLifetime = exchange.credentialLifetime;
                 long end = credentialLifetime == null

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * its loop.
  */
 final class RetryState {
+    /** A backend often closes several idle connections at once. */
+    private static final int MAX_STALE_REPEATS = 2;
 
     private final Exchange exchange;
     private final LoopContext loop;
@@ -33,6 +35,9 @@ final class RetryState {
     private int failures;
     /** Failed connections after which another address of the same name was tried. */
     private int otherAddresses;
+
+    /** Stale connections after which the endpoint of the session was tried again. */
+    private int staleRepeats;
 
     private int backoffs;
     private boolean backsOff;
@@ -54,6 +59,7 @@ final class RetryState {
         failures = 0;
         rules = null;
         otherAddresses = 0;
+        staleRepeats = 0;
         backoffs = 0;
         backsOff = false;
         onBudget = false;
@@ -96,11 +102,30 @@ final class RetryState {
     private @Nullable EndpointPlan pick(UpstreamPlan plan) {
         EndpointPlan endpoint =
                 loop.picker().pick(plan, exchange.context, loop.counters(), excluded, (int) loop.random());
-        boolean innocent = lastFailure == UpstreamFailure.RESET && reused || lastFailure == UpstreamFailure.REFUSED;
-        if (endpoint == null && innocent) {
+        if (endpoint == null && wasStale()) {
             return loop.picker().pick(plan, exchange.context, loop.counters(), 0, (int) loop.random());
         }
         return endpoint;
+    }
+
+    private boolean wasStale() {
+        return lastFailure == UpstreamFailure.RESET && reused || lastFailure == UpstreamFailure.REFUSED;
+    }
+
+    /** A connection that was closing says nothing against its endpoint, so the session stays, and the attempt does not count. */
+    private boolean repeatsForSession(EndpointPlan endpoint) {
+        UpstreamPlan plan = rules().plan;
+        if (!wasStale()
+                || staleRepeats == MAX_STALE_REPEATS
+                || !loop.picker().hasSessionAt(plan, endpoint, exchange.context)) {
+            return false;
+        }
+        staleRepeats++;
+        failures--;
+        excluded &= ~plan.bit(endpoint);
+        backsOff = false;
+        next = endpoint;
+        return true;
     }
 
     /** An endpoint for an attempt beside the one at {@code slow}: another of the same priority, or the upstream's only one. */
@@ -169,7 +194,7 @@ final class RetryState {
                 && failure != UpstreamFailure.NO_CREDENTIALS
                 && wanted
                 && (free || takesBudget())
-                && (findsAnother() || triesSameAgain(failure));
+                && (repeatsForSession(endpoint) || findsAnother() || triesSameAgain(failure));
     }
 
     /** Whether another endpoint would be tried if the connection to {@code slow} failed now. */
@@ -261,7 +286,7 @@ final class RetryState {
 
     /** Without another endpoint a retry is pointless, and the upstream's response is better than none. */
     private boolean findsAnother() {
-        backsOff = exchange.record.retries > otherAddresses;
+        backsOff = exchange.record.retries > otherAddresses + staleRepeats;
         next = pick(rules().plan);
         return next != null;
     }
