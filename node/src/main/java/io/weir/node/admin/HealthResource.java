@@ -137,6 +137,7 @@ final class HealthResource {
             return missing;
         }
         lifecycle.stalled().ifPresent(missing::add);
+        lifecycle.repairing().ifPresent(missing::add);
         addConfiguration(opened, missing);
         // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
         if (!opened.caughtUp().getAsBoolean() && !opened.cluster().isolated()) {

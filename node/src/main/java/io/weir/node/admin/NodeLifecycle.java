@@ -11,6 +11,7 @@ public final class NodeLifecycle {
     private volatile String pending = "the node is starting";
     private volatile boolean stopping;
     private volatile Supplier<Duration> loopStall = () -> Duration.ZERO;
+    private volatile Supplier<Optional<String>> repair = Optional::empty;
 
     /** @param reason shown by {@code /health/ready} until the node has started */
     public void starting(String reason) {
@@ -35,6 +36,15 @@ public final class NodeLifecycle {
     /** @param stall the longest time for which one of the event loops has not turned */
     public void watchLoops(Supplier<Duration> stall) {
         loopStall = stall;
+    }
+
+    /** @param damage present while the node repairs its files */
+    public void watchRepair(Supplier<Optional<String>> damage) {
+        repair = damage;
+    }
+
+    Optional<String> repairing() {
+        return repair.get().map(damage -> "its repair, because " + damage);
     }
 
     /** Why the node is not alive; empty if it is. The loops of a stopping node end in order. */

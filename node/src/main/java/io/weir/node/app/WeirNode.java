@@ -52,6 +52,7 @@ import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
+import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.support.WatchedFiles;
@@ -339,6 +340,7 @@ final class WeirNode implements RejoinLoop.Node {
         TlsResources tls = new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets);
         DataPlane dataPlane = process.attach(snapshots, CookieKeys.start(own.system()), tls, own::isRejoining);
         lifecycle.watchLoops(dataPlane::stall);
+        lifecycle.watchRepair(() -> ClusterStorage.underRepair(own.system()));
         telemetry.watchResources(dataPlane::resources);
         fill(dataPlane, own, control, telemetry, admin, keys, tls);
         return dataPlane;

@@ -247,6 +247,11 @@ public final class ClusterLog implements Extension {
         return copies;
     }
 
+    /** See {@link LogClient#repairing}. */
+    public String repairing() {
+        return client.repairing();
+    }
+
     /** See {@link LogClient#tableVersion}. */
     public long tableVersion() {
         return client.tableVersion();

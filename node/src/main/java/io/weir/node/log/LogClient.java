@@ -55,6 +55,7 @@ public final class LogClient {
     private volatile Position position = Position.NONE;
 
     private volatile boolean behind;
+    private volatile String repairing = "";
     private @Nullable Batch batch;
     private long sequence;
     private long lastId;
@@ -261,13 +262,22 @@ public final class LogClient {
                         reply -> Removal.valueOf(((Frame.Found) reply).texts().getOrDefault(LogServer.REMOVAL, "")));
     }
 
+    /** The damage because of which an edge node fetches its tables again; empty if there is none. */
+    public String repairing() {
+        return repairing;
+    }
+
     private void replaceDamaged() {
+        String damage = disk.damage().orElse("");
         try {
             disk.setDamagedAside();
         } catch (IOException e) {
             LOG.error("a damaged table cannot be set aside: {}", e.getMessage());
         }
-        loop.execute(() -> want(Wanted.WHOLE_TOO));
+        loop.execute(() -> {
+            repairing = damage.isEmpty() ? repairing : damage;
+            want(Wanted.WHOLE_TOO);
+        });
     }
 
     /** Fetches everything again. Until then, this node {@link #isBehind}, and reads of its tables fail. */
@@ -438,6 +448,7 @@ public final class LogClient {
         }
         position = to;
         wanted = whole ? Wanted.CHANGES : wanted;
+        repairing = whole ? "" : repairing;
         syncsElsewhere = false;
         nextSyncMillis = Long.MIN_VALUE;
         syncPauseMillis = PUSH_MILLIS;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ public final class LogServer {
     private long fetchedMillis;
     private boolean lending;
     private long repairedMillis = Long.MIN_VALUE / 2;
-    private long suspectedMillis;
+    private OptionalLong suspectedSince = OptionalLong.empty();
     private String loggedProblem = "";
     private boolean ticking;
     private boolean stepping;
@@ -106,7 +107,7 @@ public final class LogServer {
             return true;
         }
 
-        /** The state of this voter has been wrong, and so may be all that the node has taken from it. */
+        /** This voter gives up its state. What the node has taken from it may be wrong, and gets no changes until the repair has ended. */
         void distrust();
 
         void changed(LogStatus status);
@@ -273,6 +274,11 @@ public final class LogServer {
         LogStatus.Comparison comparison = comparison();
         String problem = comparison.outvoted() || store.damage().isEmpty() ? comparison.problem() : store.damage();
         Group group = store.group();
+        if (problem.isEmpty()) {
+            suspectedSince = OptionalLong.empty();
+        } else if (suspectedSince.isEmpty()) {
+            suspectedSince = OptionalLong.of(loop.millis());
+        }
         boolean wrong = comparison.outvoted() || !store.damage().isEmpty();
         if (wrong
                 && phase == Peer.Phase.RUNNING
@@ -284,20 +290,17 @@ public final class LogServer {
                                         .isPresent())
                                 .count()))) {
             repairedMillis = loop.millis();
-            if (comparison.outvoted()) {
-                tables = Optional.empty();
-                host.distrust();
-            }
+            tables = Optional.empty();
+            host.distrust();
             if (store.repair(problem)) {
                 forgetLog();
             }
         } else if (!problem.isEmpty()
                 && !problem.equals(loggedProblem)
-                && (group.voters().size() == 1 || loop.millis() - suspectedMillis > RETRY_MILLIS)) {
+                && (group.voters().size() == 1 || loop.millis() - suspectedSince.getAsLong() > RETRY_MILLIS)) {
             loggedProblem = problem;
             LOG.error("{}. This node cannot repair that without a majority of other voters that agree", problem);
         }
-        suspectedMillis = problem.isEmpty() ? loop.millis() : suspectedMillis;
     }
 
     private void keepHouse() {

@@ -3,6 +3,7 @@ package io.weir.node.log;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.UnreadableTableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -144,7 +145,7 @@ final class StoredBase implements TableDisk.Base {
         while (true) {
             Handle now = handle;
             if (closed) {
-                throw new UncheckedIOException(new IOException("the table " + table + " is closed"));
+                throw new UnreadableTableException(new IOException("the table " + table + " is closed"));
             } else if (now == null || now.take()) {
                 return now;
             }
@@ -184,6 +185,7 @@ final class StoredBase implements TableDisk.Base {
     private UncheckedIOException reported(UncheckedIOException failure) {
         if (failure.getCause() instanceof DamagedException damage) {
             owner.damaged(this, damage);
+            return new UnreadableTableException(damage);
         }
         return failure;
     }

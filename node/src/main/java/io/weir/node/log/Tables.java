@@ -1,7 +1,7 @@
 package io.weir.node.log;
 
+import io.weir.node.support.UnreadableTableException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -53,7 +53,7 @@ public final class Tables {
         none.missing = new Table() {
             @Override
             public byte[] get(byte[] key) {
-                throw new UncheckedIOException(new IOException("this node fetches its tables again"));
+                throw new UnreadableTableException(new IOException("this node fetches its tables again"));
             }
 
             @Override

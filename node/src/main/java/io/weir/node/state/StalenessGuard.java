@@ -90,10 +90,6 @@ public final class StalenessGuard {
         expire(nowNanos);
     }
 
-    public boolean isHeld() {
-        return held;
-    }
-
     /** The state is current again once the guard has been extended, before or after this call. */
     public synchronized void resume() {
         held = false;

@@ -3,7 +3,9 @@ package io.weir.node.storage;
 import io.weir.config.model.EnumNames;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.log.LogStatus;
 import io.weir.node.log.TableFiles;
 import io.weir.node.storage.StorageProblem.Kind;
 import io.weir.node.support.Metrics;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,13 +56,22 @@ public final class ClusterStorage {
                 .toList());
     }
 
+    /** The damage because of which this node takes no traffic. An isolated node serves what it can. Never blocks. */
+    public static Optional<String> underRepair(ActorSystem<?> system) {
+        return Optional.of(
+                        CoreLog.get(system).status().map(LogStatus::repairing).orElseGet(() -> ClusterLog.get(system)
+                                .repairing()))
+                .filter(damage -> !damage.isEmpty() && !Members.of(system).isIsolated());
+    }
+
     /** Blocks. */
     private List<StorageProblem> own() {
         List<StorageProblem> found = new ArrayList<>();
         CoreLog.get(system).status().ifPresent(log -> found.addAll(StorageProblem.ofLog(log, dataDir)));
-        ClusterLog.get(system)
-                .tableFiles()
+        ClusterLog own = ClusterLog.get(system);
+        own.tableFiles()
                 .damage()
+                .or(() -> Optional.of(own.repairing()).filter(damage -> !damage.isEmpty()))
                 .ifPresent(damage -> found.add(new StorageProblem(
                         calls.self(), Kind.REPAIRING, "repairing itself from a core node: " + damage)));
         List<Path> kept = kept();

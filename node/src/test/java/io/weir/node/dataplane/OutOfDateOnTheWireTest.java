@@ -3,8 +3,13 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.auth.Revocations;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.log.Row;
+import io.weir.node.log.Table;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.UnreadableTableException;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.SwitchedRevocations;
@@ -13,6 +18,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -75,6 +81,30 @@ final class OutOfDateOnTheWireTest {
                 return response.isDone();
             });
             assertThat(response.join().body()).isEqualTo("new");
+        }
+    }
+
+    @Test
+    void aKeyThatCannotBeLookedUpIsNeitherWrongNorAnErrorOfTheGateway() {
+        Table damaged = new Table() {
+            @Override
+            public byte[] get(byte[] key) {
+                throw new UnreadableTableException(new DamagedException("the table is damaged"));
+            }
+
+            @Override
+            public List<Row> scan(byte[] from, int limit) {
+                return List.of();
+            }
+        };
+        UnaryOperator<CompilerPorts> change =
+                ports -> ports.with(StoredConsumers.class, new StoredConsumers(() -> damaged, () -> 0));
+        try (TestGateway gateway = TestGateway.start(change, DOCUMENT.replaceAll("consumers:.*", ""));
+                WireClient client = gateway.client()) {
+            WireMessage refused = client.get("/keyed", KEY);
+            assertThat(refused.status()).isEqualTo(503);
+            assertThat(refused.problem()).isEqualTo("node-out-of-date");
+            assertThat(client.get("/open", "").status()).isEqualTo(200);
         }
     }
 

@@ -125,10 +125,16 @@ class LogSimulationTest {
             assertThat(victim.disk.setAside).hasSize(before + 1);
         } else if (event == Event.DAMAGED_TABLE) {
             world.ours().stream().filter(one -> !one.core).forEach(edge -> edge.disk.clientTables.findDamage());
+            int before = victim.disk.setAside.size();
             if (cores.size() >= 3 && victim.disk.tables.findDamage()) {
                 world.checks.excuse(victim.name);
+                world.drops = (to, frame) -> to.equals(victim)
+                        && victim.disk.setAside.size() > before
+                        && (frame instanceof Frame.Raft || frame instanceof Frame.Update);
                 world.require(
                         world.runUntil(3_000, () -> victim.disk.tables.damage().isEmpty()), "the damage stays");
+                world.require(victim.run().client.isBehind(), "a node that gets no changes goes on serving");
+                world.drops = (to, frame) -> false;
             }
         } else if (cores.size() >= 3 && event == Event.OTHER_STATE) {
             world.checks.excuse(victim.name);

@@ -21,6 +21,7 @@ import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.UnreadableTableException;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -230,9 +231,12 @@ public final class Exchange {
             resume(context.plugin.failed(context, e));
             return;
         }
-        LOG.error("a request failed with an unexpected error", e);
+        boolean unreadable = e instanceof UnreadableTableException; // the table reports that itself
+        if (!unreadable) {
+            LOG.error("a request failed with an unexpected error", e);
+        }
         if (phase == Phase.DECIDE || phase == Phase.AWAIT) {
-            respondWithProblem(DataPlaneProblems.INTERNAL);
+            respondWithProblem(unreadable ? DataPlaneProblems.OUT_OF_DATE : DataPlaneProblems.INTERNAL);
         } else {
             record.resetBy(ExchangeRecord.Reset.GATEWAY);
             response.endWatch();

@@ -18,11 +18,11 @@ import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.LogThrottle;
+import io.weir.node.support.UnreadableTableException;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -118,18 +118,15 @@ public final class LoopExchanges {
     }
 
     /**
-     * A node that joins again cannot read its stored consumers for a moment. It confirms no change meanwhile, and the version of the
-     * credential rises afterwards, so that it is checked again.
+     * A credential whose consumer cannot be read counts as revoked, unless the node is catching up. Its version rises after that, so it is
+     * checked again.
      */
     boolean isRevoked(CredentialLifetime credential) {
         Snapshots snapshots = loop.snapshots();
         try {
             return snapshots.current().routing().isRevoked(credential);
-        } catch (UncheckedIOException e) {
-            if (snapshots.freshness().isHeld()) {
-                return false;
-            }
-            throw e;
+        } catch (UnreadableTableException e) {
+            return !snapshots.freshness().isStale(System.nanoTime());
         }
     }
 
