@@ -15,7 +15,10 @@ import java.util.Arrays;
  * last that is served. Closing discards what the client has not acknowledged, so the connection waits for that too.
  */
 final class Http3ConnectionLifecycle extends TimerEntry {
-    /** Between looks at open streams and between the steps of a shutdown. It allows for one round trip. */
+    /**
+     * Between looks at open streams and unacknowledged responses, and between the steps of a shutdown. It allows for one round
+     * trip.
+     */
     private static final long STEP_NANOS = 250_000_000;
 
     private static final long MAX_STREAM_ID = (1L << 62) - 4;
@@ -124,6 +127,7 @@ final class Http3ConnectionLifecycle extends TimerEntry {
 
     @Override
     protected void onDeadline(long nowNanos) {
+        QuicInternals.sendOverdue(connection.channel());
         connection.endCancelledStreams();
         if (stepping) {
             activeNanos = nowNanos;
@@ -152,7 +156,8 @@ final class Http3ConnectionLifecycle extends TimerEntry {
             drain();
         } else {
             stepping = false;
-            timer.set(this, Math.min(activeNanos + terms.idleNanos(), age.endNanos(terms.maxAgeNanos())));
+            long next = forgetAcknowledged() > 0 ? nowNanos + STEP_NANOS : activeNanos + terms.idleNanos();
+            timer.set(this, Math.min(next, age.endNanos(terms.maxAgeNanos())));
         }
     }
 

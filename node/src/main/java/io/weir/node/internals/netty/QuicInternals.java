@@ -129,6 +129,16 @@ public final class QuicInternals {
         }
     }
 
+    /**
+     * Sends what the library holds back. If Netty finds its timer overdue while it sends, it marks packets as lost and does not
+     * repeat them. With no other packet on its way, nothing would make it send again.
+     */
+    public static void sendOverdue(QuicChannel connection) {
+        if (connection.isOpen()) {
+            sendTogether(connection, () -> {});
+        }
+    }
+
     /** Whether the client has sent STOP_SENDING, or has acknowledged the whole stream. The connection must be open. */
     public static boolean isOver(QuicChannel connection, long stream) {
         try {

@@ -31,6 +31,7 @@ import io.netty.handler.codec.quic.QuicStreamResetException;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.weir.node.internals.netty.QuicInternals;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.WireMessage;
@@ -46,6 +47,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +96,9 @@ final class Http3Client implements AutoCloseable {
             throw new java.util.concurrent.CompletionException(connecting.cause());
         }
         connection = connecting.getNow();
+        Future<?> sending =
+                LOOP.scheduleWithFixedDelay(() -> QuicInternals.sendOverdue(connection), 1, 1, TimeUnit.SECONDS);
+        connection.closeFuture().addListener(closed -> sending.cancel(false));
     }
 
     private static Channel bind(QuicSslContext tls, String serverName) {
@@ -226,18 +231,23 @@ final class Http3Client implements AutoCloseable {
                 }
                 section.writeCharSequence(headers[i], StandardCharsets.ISO_8859_1);
             }
-            return frame(Http3Frames.HEADERS, section);
+            return frame(Http3Frames.HEADERS, section, false);
         }
 
         Request data(String text) {
-            return frame(Http3Frames.DATA, Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1));
+            return frame(Http3Frames.DATA, Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1), false);
         }
 
-        private Request frame(int type, ByteBuf payload) {
+        /** Ends the stream together with its last bytes. */
+        Request end(String text) {
+            return frame(Http3Frames.DATA, Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1), true);
+        }
+
+        private Request frame(int type, ByteBuf payload, boolean last) {
             return write(
                     Http3Frames.begin(Unpooled.buffer(), type, payload.readableBytes())
                             .writeBytes(payload),
-                    false);
+                    last);
         }
 
         Request bytes(String hex) {

@@ -16,6 +16,7 @@ import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
+import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -29,8 +30,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -252,20 +258,52 @@ class Http3ConnectionsTest {
         assertThat(tokens.validateToken(token, client)).isNegative();
     }
 
+    /** The requests end with their last bytes, because the library can miss an end that comes alone and is repeated. */
     @Test
     void survivesLossAndReordering() throws IOException {
         try (Http3Gateway h3 = new Http3Gateway();
                 UdpRelay relay = new UdpRelay(h3.address(), Long.getLong("weir.seed", 1), 0.05);
                 Http3Client client = Http3Gateway.client(relay.address())) {
-            List<Request> all = IntStream.range(0, 6)
-                    .mapToObj(i -> client.request("POST", "/").data(i + BODY).end())
-                    .toList();
+            assertEchoes(client, BODY);
 
-            for (int i = 0; i < all.size(); i++) {
-                assertThat(all.get(i).response().body()).isEqualTo(i + BODY);
-            }
             assertThat(relay.dropped).hasValueGreaterThan(20);
             assertThat(relay.reordered).hasValueGreaterThan(20);
+        }
+    }
+
+    /** Without {@code QuicInternals.sendOverdue}, about one of a hundred connections falls silent for good. */
+    @Test
+    void goesOnSendingWhenTheTimerForLostPacketsIsOverdue() throws InterruptedException, ExecutionException {
+        ExecutorService clients = Executors.newFixedThreadPool(16);
+        try (Http3Gateway h3 = new Http3Gateway()) {
+            List<Callable<Integer>> connections = IntStream.range(0, 300)
+                    .<Callable<Integer>>mapToObj(number -> () -> {
+                        try (UdpRelay relay = new UdpRelay(h3.address(), number % 2 == 0 ? 1 : number, 0.05);
+                                Http3Client client = Http3Gateway.client(relay.address())) {
+                            assertEchoes(client, BODY.substring(0, 15_000));
+                            return relay.dropped.get();
+                        }
+                    })
+                    .toList();
+
+            int dropped = 0;
+            for (Future<Integer> connection : clients.invokeAll(connections)) {
+                dropped += connection.get();
+            }
+            assertThat(dropped).isGreaterThan(1_000);
+        } finally {
+            clients.shutdownNow();
+        }
+    }
+
+    private static void assertEchoes(Http3Client client, String body) {
+        List<Request> all = IntStream.range(0, 6)
+                .mapToObj(i -> client.request("POST", "/").end(i + body))
+                .toList();
+        for (int i = 0; i < all.size(); i++) {
+            WireMessage response = all.get(i).response();
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo(i + body);
         }
     }
 
