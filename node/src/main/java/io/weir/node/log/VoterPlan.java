@@ -59,10 +59,10 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
                 .map(voter -> new Step(Action.REMOVE, voter));
     }
 
-    /** A node that returns quickly with an empty disk is admitted while its former self still counts as alive. */
+    /** A node that returns quickly with an empty disk may vote while its former self still counts as alive. */
     private Optional<Step> forSuccessors() {
         List<VoterId> oldestFirst = group.members();
-        return oldestFirst.stream()
+        return group.voters().stream()
                 .filter(this::isAlive)
                 .flatMap(successor -> of(successor)
                         .flatMap(one -> predecessor(one.peer()))
@@ -78,26 +78,35 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
                 return Optional.of(new Step(Action.REMOVE, learner));
             }
             if (stored(learner) >= group.index()) {
-                return Optional.of(new Step(Action.PROMOTE, learner));
+                return Optional.of(seat(learner));
             }
         }
         return Optional.empty();
     }
 
-    /** One at a time. Each first takes the place of its predecessor, or else of a voter that was stopped in order. */
+    /**
+     * A learner that has caught up takes the place of its predecessor, or else of a voter that was stopped in order. Until then that
+     * voter stays, because its copy of the log is needed if it returns and another one is lost.
+     */
+    private Step seat(VoterId learner) {
+        return of(learner)
+                .flatMap(one -> predecessor(one.peer()))
+                .map(former -> new Step(Action.REMOVE, former))
+                .or(() -> stoppedInOrder().map(former -> new Step(Action.RETIRE, former)))
+                .orElseGet(() -> new Step(Action.PROMOTE, learner));
+    }
+
+    /** One at a time. */
     private Optional<Step> forNewcomers() {
-        Optional<Peer> newcomer = heard.stream()
+        return heard.stream()
                 .filter(one -> one.alive()
                         && one.admissible()
                         && one.peer().presence().candidacy().stands()
                         && learners().isEmpty())
                 .map(Heard::peer)
                 .filter(peer -> peer.stored() == 0 && peer.phase() == Peer.Phase.RUNNING && !group.has(peer.id()))
-                .min(Comparator.comparing(Peer::name));
-        return newcomer.map(peer -> predecessor(peer)
-                .map(former -> new Step(Action.REMOVE, former))
-                .or(() -> stoppedInOrder().map(former -> new Step(Action.RETIRE, former)))
-                .orElseGet(() -> new Step(Action.ADMIT, new VoterId(peer.id(), peer.name()))));
+                .min(Comparator.comparing(Peer::name))
+                .map(peer -> new Step(Action.ADMIT, new VoterId(peer.id(), peer.name())));
     }
 
     /** Its former self, or the voter that it was appointed to replace. */

@@ -28,12 +28,18 @@ class VoterPlanTest {
             a b:learner c:new                | PROMOTE b
             a b:learner:away                 | REMOVE b
             a b c:away d:new                 | ADMIT d
-            a b c:away c2:new                | REMOVE c
+            a b c:away c2:new                | ADMIT c2
+            a b c:away c2:learner:behind     | none
+            a b c:away c2:learner            | REMOVE c
             a b c:away c2                    | REMOVE c
             a b c c2:away                    | none
-            a b c:gone d:new                 | RETIRE c
+            a b c:gone d:new                 | ADMIT d
+            a b c:gone d:learner:behind      | none
+            a b c:gone d:learner             | RETIRE c
             a b:new:undecided                | none
-            a b c:away d:new:for-c           | REMOVE c
+            a b c:away d:new:for-c           | ADMIT d
+            a b c:away d:learner:for-c       | REMOVE c
+            a b c d:learner:for-c            | PROMOTE d
             a b c d:new:for-c                | ADMIT d
             a b c:away d:for-c               | REMOVE c
             a b d:for-c c:away               | none
