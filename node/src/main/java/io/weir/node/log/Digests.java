@@ -48,13 +48,17 @@ final class Digests {
         this.onComputed = onComputed;
     }
 
-    /** Of the requests that come while it is busy, only the last counts. */
+    /** Of the requests that come while it is busy, only the last state is read. It also serves an earlier thorough request. */
     void compute(String self, History history, String request, FixedState state) {
+        String served = request;
         if (waiting != null) {
             waiting.state.close();
+            served = Housekeeping.isThorough(waiting.request) && !Housekeeping.isThorough(request)
+                    ? waiting.request
+                    : request;
         }
         voter = self;
-        waiting = new Job(self, history, request, state);
+        waiting = new Job(self, history, served, state);
         startNext();
     }
 

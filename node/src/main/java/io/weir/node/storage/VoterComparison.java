@@ -36,9 +36,12 @@ final class VoterComparison {
 
     synchronized void add(LogStatus status) {
         latest = status;
+        // A follower may have heard last of a new voter before that had stored anything.
         status.alive().stream()
                 .filter(peer -> peer.stored() == 0)
                 .map(Peer::name)
+                .filter(name -> status.voters().stream()
+                        .noneMatch(voter -> voter.alive() && voter.name().equals(name)))
                 .forEach(repairing::add);
         LogStatus.Comparison comparison = status.comparison();
         // A later comparison takes the place of this one, and builds on the digests of its tables.

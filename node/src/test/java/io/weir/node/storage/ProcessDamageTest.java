@@ -14,10 +14,12 @@ import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +52,7 @@ class ProcessDamageTest {
     private ProcessCluster cluster;
 
     private int tools;
+    private int requests;
 
     private interface Fault {
         /** Returns the damaged file or table. */
@@ -116,8 +119,11 @@ class ProcessDamageTest {
                 .containsPattern("node-2 +log +ok")
                 .containsPattern("node-0 +comparison +ok .*equals that of node-1, node-2");
 
+        // A node that writes a file anew also removes its damage.
+        Await.until(() -> "the usage of " + requests + " requests on disk", () -> storedRequests(0) >= requests);
+        Path usage = usageFiles(0).get(0);
+        writeUntilSnapshot(1);
         flipBitInTable(data(2));
-        Path usage = Folders.list(data(0).resolve("usage")).get(0);
         for (Path file : List.of(
                 usage,
                 data(0).resolve("config/revision-1"),
@@ -131,13 +137,47 @@ class ProcessDamageTest {
         String found = weir(1, "doctor --verify");
         assertThat(List.of("0 +usage", "0 +configuration", "0 +cores", "0 +audit", "1 +log", "2 +log"))
                 .allSatisfy(part -> assertThat(found).containsPattern("node-" + part + " +damaged"));
-        Await.until(
-                () -> cluster.get(0, "/v1/status"),
-                () -> !cluster.get(0, "/v1/status").contains("repair")
-                        && Files.exists(data(0).resolve("config/revision-1")));
+        // A node that does not reply in time reports neither its damage nor its repair.
+        Await.until(() -> cluster.get(0, "/v1/status"), () -> {
+            String status = cluster.get(0, "/v1/status");
+            return status.contains(data(2) + "/damaged/")
+                    && !status.contains("repair")
+                    && status.contains("\"survivesFailures\":1")
+                    && Files.exists(data(0).resolve("config/revision-1"));
+        });
         weir(0, "doctor --verify");
         assertThat(cluster.get(0, "/v1/usage")).contains("\"lost\":0");
         assertAnswers(2, 3);
+    }
+
+    private List<Path> usageFiles(int node) {
+        try {
+            return Folders.list(data(node).resolve("usage")).stream()
+                    .filter(file -> file.getFileName().toString().matches("MINUTE-.*\\.usage1"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The name of a file ends in its number of requests. Two versions of it can exist for a moment. */
+    private long storedRequests(int node) {
+        Map<String, Long> bySegment = new HashMap<>();
+        for (Path file : usageFiles(node)) {
+            String name = file.getFileName().toString().replace(".usage1", "");
+            int dash = name.lastIndexOf('-');
+            bySegment.merge(name.substring(0, dash), Long.parseLong(name.substring(dash + 1)), Math::max);
+        }
+        return bySegment.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** The file of the log then stays for more entries than a verification writes. */
+    private void writeUntilSnapshot(int node) throws IOException {
+        Path file = data(node).resolve("log/entries");
+        Object before = Files.getAttribute(file, "fileKey");
+        for (int i = 0; before.equals(Files.getAttribute(file, "fileKey")); i++) {
+            cluster.send(node, "PUT", "/v1/consumers/filler-" + i, "application/json", "{}");
+        }
     }
 
     private void recoverWithoutAMajority() throws IOException {
@@ -260,6 +300,7 @@ class ProcessDamageTest {
     }
 
     private int status(int node, String key) {
+        requests++;
         try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
             return client.get("/", "X-Key: " + key + "\r\n").status();
         }

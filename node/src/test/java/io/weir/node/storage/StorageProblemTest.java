@@ -84,4 +84,24 @@ class StorageProblemTest {
         assertThat(comparison.result().detail())
                 .isEqualTo("its state at entry 7 differs from that of c, and equals that of b");
     }
+
+    @Test
+    void aVerificationWaitsForANewVoterButNotForOneThatHasGivenUpItsLog() {
+        assertThat(List.of(isOverBesideAnEmptyNode(true), isOverBesideAnEmptyNode(false)))
+                .containsExactly(false, true);
+    }
+
+    /** @param votes whether the empty node {@code c} is the voter of that name */
+    private static boolean isOverBesideAnEmptyNode(boolean votes) {
+        LogStatus now = compared("all now", List.of("b"), List.of());
+        Peer self = now.self();
+        Peer empty =
+                new Peer("there", "new", "c", self.history(), self.presence(), self.phase(), Peer.Role.FOLLOWER, 0, 0);
+        List<LogStatus.Voting> voters = ALL.stream()
+                .map(name -> new LogStatus.Voting(name, 1, votes || !name.equals("c")))
+                .toList();
+        VoterComparison comparison = new VoterComparison(compared("", List.of(), List.of()));
+        comparison.add(new LogStatus(self, voters, List.of(empty), Set.of(), "", "", "", now.comparison()));
+        return comparison.isOver(ALL);
+    }
 }
