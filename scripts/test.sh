@@ -51,7 +51,7 @@ remove_reports() {
     rm -rf ./*/target/unlinted/surefire-reports policies/*/target/unlinted/surefire-reports node/target/faults/*/report.txt
 }
 
-# summarize COUNT: that many of the slowest test classes, and the tests that were skipped or have failed.
+# summarize COUNT: that many of the slowest test classes, and the tests that were skipped or have failed, with the reason.
 summarize() {
     reports cat | awk -v count="$1" '
         function attribute(name) {
@@ -66,7 +66,12 @@ summarize() {
             if (reason == "") { reason = $0; sub(/.*Exception: (Assumption failed: )?/, "", reason) }
             skipped = skipped test ": " reason
         }
-        /^    <(failure|error)/ { failed = failed test }
+        # The first lines of the message, and the line of the test.
+        /^    <(failure|error)/ { failed = failed test; left = 8; inside = 1; sub(/^    <[^>]*>(<!\[CDATA\[)?/, "") }
+        inside && /^\tat / { left = 0 }
+        inside && /^\tat .*Test\.java:/ { sub(/.*\(/, "at "); sub(/\).*/, ""); left = 1; inside = 0 }
+        left > 0 && NF > 0 { failed = failed "\n    " substr($0, 1, 200); left-- }
+        /<\/(failure|error)>/ { left = inside = 0 }
         END {
             print "\nSlowest test classes:"
             fflush()
