@@ -1,17 +1,23 @@
 package io.weir.node.support;
 
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks in their order on one thread, so that the state they use needs no locks. It replaces an actor where that state must outlive
- * the actor system. The thread starts with the first task, and a task that fails does not stop it. Thread-safe.
+ * the actor system. The thread starts with the first task, and a task that fails does not stop it. Event loops call it, so it takes no
+ * lock, unlike the JDK's executors with timers. Thread-safe.
  */
 public final class Mailbox implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
@@ -19,56 +25,98 @@ public final class Mailbox implements Executor {
     /** Timers get their turn after so many tasks. */
     private static final int BATCH = 100;
 
-    private final ScheduledThreadPoolExecutor thread;
+    private final Thread thread;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final Runnable drain = this::drain;
+    private final NavigableMap<Due, Runnable> timers =
+            new ConcurrentSkipListMap<>(Comparator.comparingLong(Due::nanos).thenComparingLong(Due::number));
+    private final AtomicLong lastNumber = new AtomicLong();
+    private final long originNanos = System.nanoTime();
+    private final AtomicBoolean started = new AtomicBoolean();
+
+    /** While it is set, the thread looks for work again before it sleeps. */
+    private final AtomicBoolean woken = new AtomicBoolean();
+
+    private volatile boolean stopped;
+
+    /** @param nanos since the origin */
+    private record Due(long nanos, long number) {}
 
     public Mailbox(String name) {
-        thread = new ScheduledThreadPoolExecutor(1, Daemons.named(name), new ThreadPoolExecutor.DiscardPolicy());
-        thread.setRemoveOnCancelPolicy(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread = Daemons.named(name).newThread(this::work);
     }
 
-    /** While the thread is busy, this takes no lock. */
     @Override
     public void execute(Runnable task) {
-        tasks.add(task);
-        wake();
-    }
-
-    private void wake() {
-        if (!scheduled.get() && !scheduled.getAndSet(true)) {
-            thread.execute(drain);
-        }
-    }
-
-    private void drain() {
-        for (int i = 0; i < BATCH && !tasks.isEmpty() && !thread.isShutdown(); i++) {
-            run(tasks.remove());
-        }
-        scheduled.set(false);
-        if (!tasks.isEmpty()) {
+        if (!stopped) {
+            tasks.add(task);
             wake();
-        }
-    }
-
-    private static void run(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error e) { // the executor would hide it
-            LOG.error("a task of {} failed", Thread.currentThread().getName(), e);
         }
     }
 
     /** Its tasks run on the same thread. */
     public OnDemandTask.Scheduler scheduler() {
-        OnDemandTask.Scheduler timer = OnDemandTask.Scheduler.of(thread);
-        return (task, delay) -> timer.schedule(() -> run(task), delay);
+        return this::schedule;
+    }
+
+    private Runnable schedule(Runnable task, Duration delay) {
+        Due due = new Due(nanos() + delay.toNanos(), lastNumber.incrementAndGet());
+        if (!stopped) {
+            timers.put(due, task);
+            wake();
+        }
+        return () -> timers.remove(due);
+    }
+
+    private long nanos() {
+        return System.nanoTime() - originNanos;
+    }
+
+    private void wake() {
+        if (woken.get() || woken.getAndSet(true)) {
+            return;
+        }
+        if (started.getAndSet(true)) {
+            LockSupport.unpark(thread);
+        } else {
+            thread.start();
+        }
+    }
+
+    private void work() {
+        while (!stopped) {
+            for (int i = 0; i < BATCH && !tasks.isEmpty() && !stopped; i++) {
+                run(tasks.remove());
+            }
+            long wait = runDueTimer();
+            if (wait > 0 && tasks.isEmpty() && !woken.getAndSet(false) && !stopped) {
+                LockSupport.parkNanos(this, wait);
+            }
+        }
+        tasks.clear();
+        timers.clear();
+    }
+
+    /** Returns the nanoseconds until the first timer is due, if it is not yet. */
+    private long runDueTimer() {
+        Map.Entry<Due, Runnable> first = timers.firstEntry();
+        long wait = first == null ? Long.MAX_VALUE : first.getKey().nanos() - nanos();
+        if (first != null && wait <= 0 && !stopped && timers.remove(first.getKey()) != null) {
+            run(first.getValue());
+        }
+        return wait;
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("a task of {} failed", Thread.currentThread().getName(), e);
+        }
     }
 
     /** Later tasks are dropped. Does not wait. */
     public void stop() {
-        thread.shutdown();
+        stopped = true;
+        LockSupport.unpark(thread);
     }
 }
