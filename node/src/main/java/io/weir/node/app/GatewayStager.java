@@ -121,14 +121,11 @@ final class GatewayStager implements Stager {
     private Staged staged(
             NodeCertificates.Staged loaded, Snapshot snapshot, WatchedFiles read, ListenerSet.Staged sockets) {
         Staged staged = new Staged() {
-            private boolean decided;
-
             @Override
             public synchronized void activate() {
-                if (decided) {
+                if (!pending.contains(this)) {
                     return;
                 }
-                decided = true;
                 loaded.activate();
                 Snapshot before = snapshots.current();
                 snapshots.activate(snapshot);
@@ -142,9 +139,7 @@ final class GatewayStager implements Stager {
 
             @Override
             public synchronized void discard() {
-                if (!decided) {
-                    decided = true;
-                    pending.remove(this);
+                if (pending.remove(this)) {
                     sockets.discard();
                     loaded.discard();
                 }

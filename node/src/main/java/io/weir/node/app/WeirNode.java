@@ -183,7 +183,7 @@ final class WeirNode implements RejoinLoop.Node {
         return exitStatus();
     }
 
-    /** Runs before anything is started, to fail fast on an unusable file. */
+    /** Runs before the node joins, to fail fast on an unusable file. */
     private AdminListenerSettings adminListening() throws IOException {
         NodeSettings.Admin admin = settings.admin();
         AdminToken token = AdminToken.inFile(admin.tokenFile());

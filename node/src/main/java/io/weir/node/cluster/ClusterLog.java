@@ -208,7 +208,7 @@ public final class ClusterLog implements Extension {
     }
 
     /** The same for a service of the {@link NodeScope}, whose listener stays. */
-    public CompletionStage<Void> subscribeLasting(String set, LogClient.Listener listener) {
+    CompletionStage<Void> subscribeLasting(String set, LogClient.Listener listener) {
         return client.subscribe(set, listener);
     }
 

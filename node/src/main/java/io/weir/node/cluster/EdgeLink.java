@@ -66,7 +66,10 @@ public final class EdgeLink {
         EdgeLink link = new EdgeLink(system, seeds);
         EdgeReplica.get(system);
         SystemActors.receive(
-                system, WIRE, link.actor, (EdgeMessage message) -> link.state.onMessage(message, System.nanoTime()));
+                system,
+                WIRE,
+                link.actor::tell,
+                (EdgeMessage message) -> link.state.onMessage(message, System.nanoTime()));
         Periodic.repeat(
                 system,
                 "edge-heartbeat",

@@ -73,7 +73,7 @@ public final class EdgeReplica implements Replica, Extension {
         this.system = system;
         home = Home.get(system);
         actor = SystemActors.tasks(system, "weir-replica-client", Props.empty());
-        SystemActors.receive(system, ReplicaServer.WIRE, actor, this::onMessage);
+        SystemActors.receive(system, ReplicaServer.WIRE, actor::tell, this::onMessage);
         Runnable followAll = () -> actor.tell(() -> follow(List.copyOf(copies.values())));
         home.onChange(followAll);
         Periodic.onDemand(system, "edge-values", REPAIR, () -> {

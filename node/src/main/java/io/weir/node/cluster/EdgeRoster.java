@@ -77,7 +77,7 @@ public final class EdgeRoster implements Extension {
         EdgeRoster roster = system.registerExtension(ID);
         ActorRef<Runnable> actor = roster.actor;
         ReplicaServer.start(system);
-        SystemActors.receive(system, WIRE, actor, roster::onMessage);
+        SystemActors.receive(system, WIRE, actor::tell, roster::onMessage);
         roster.replica.subscribe(KEY, all -> actor.tell(roster::reload));
         Members.onChange(
                 system,

@@ -55,7 +55,7 @@ final class ReplicaServer {
     static void start(ActorSystem<?> system) {
         ReplicaServer server = new ReplicaServer(system);
         if (!EdgeReplica.share(system, message -> server.actor.tell(() -> server.onMessage(message)))) {
-            SystemActors.receive(system, WIRE, server.actor, server::onMessage);
+            SystemActors.receive(system, WIRE, server.actor::tell, server::onMessage);
         }
     }
 

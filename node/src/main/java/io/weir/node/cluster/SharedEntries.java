@@ -16,15 +16,22 @@ public final class SharedEntries {
     private final String set;
     private final CompletableFuture<Void> subscribed;
 
-    private SharedEntries(ClusterLog log, String set, LogClient.Listener listener) {
+    private SharedEntries(ClusterLog log, String set, CompletionStage<Void> subscribed) {
         this.log = log;
         this.set = set;
-        subscribed = log.subscribe(set, listener).toCompletableFuture();
+        this.subscribed = subscribed.toCompletableFuture();
     }
 
     /** @param set part of the stored format */
     public static SharedEntries start(ActorSystem<?> system, String set, LogClient.Listener listener) {
-        return new SharedEntries(ClusterLog.get(system), set, listener);
+        ClusterLog log = ClusterLog.get(system);
+        return new SharedEntries(log, set, log.subscribe(set, listener));
+    }
+
+    /** The same for a service of the {@link NodeScope}, whose listener stays when the node joins again. */
+    public static SharedEntries startLasting(ActorSystem<?> system, String set, LogClient.Listener listener) {
+        ClusterLog log = ClusterLog.get(system);
+        return new SharedEntries(log, set, log.subscribeLasting(set, listener));
     }
 
     /** @param text not empty */

@@ -1,6 +1,7 @@
 package io.weir.node.cluster;
 
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
@@ -42,10 +43,12 @@ public final class SystemActors {
     }
 
     /** Starts an actor of that name, whose messages are handled as tasks of {@code tasks}. */
-    public static <M> ActorRef<M> receive(
-            ActorSystem<?> system, String name, ActorRef<Runnable> tasks, Consumer<M> handler) {
-        return system.systemActorOf(
-                forwarding(tasks, (M message) -> () -> handler.accept(message)), name, membershipDispatcher(system));
+    public static <M> ActorRef<M> receive(ActorSystem<?> system, String name, Executor tasks, Consumer<M> handler) {
+        Behavior<M> wire = Behaviors.receiveMessage(message -> {
+            tasks.execute(() -> handler.accept(message));
+            return Behaviors.same();
+        });
+        return system.systemActorOf(wire, name, membershipDispatcher(system));
     }
 
     /** For work that must not queue behind replication, or a busy node is taken for dead. */

@@ -1,12 +1,11 @@
 package io.weir.node.concurrency;
 
-import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.SharedEntries;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotNode;
-import io.weir.node.log.Command;
 import io.weir.node.support.Mailbox;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
@@ -18,15 +17,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,8 +42,7 @@ public final class ClusterConcurrency implements HoldService {
     private final Map<String, Hold> holds = new ConcurrentHashMap<>();
     private final Mailbox mailbox;
     private final OnDemandTask timer;
-    private final ClusterLog log;
-    private final CompletableFuture<Void> subscribed;
+    private final SharedEntries entries;
 
     // Confined to the mailbox.
     private final SlotNode node;
@@ -63,21 +58,15 @@ public final class ClusterConcurrency implements HoldService {
             wake();
             return false;
         });
-        log = ClusterLog.get(system);
         scope.onSystem(this::attach);
-        subscribed = log.subscribeLasting(HOLDS, texts -> texts.forEach(this::onHold))
-                .toCompletableFuture();
+        entries = SharedEntries.startLasting(system, HOLDS, texts -> texts.forEach(this::onHold));
     }
 
     private void attach(ActorSystem<?> system) {
-        Behavior<SlotMessage> wire = Behaviors.receiveMessage(message -> {
-            mailbox.execute(() -> {
-                node.receive(message, System.nanoTime());
-                step();
-            });
-            return Behaviors.same();
+        SystemActors.receive(system, WIRE, mailbox, (SlotMessage message) -> {
+            node.receive(message, System.nanoTime());
+            step();
         });
-        system.systemActorOf(wire, WIRE, SystemActors.membershipDispatcher(system));
         Members.onChange(system, () -> mailbox.execute(() -> setMembers(system)));
     }
 
@@ -87,7 +76,7 @@ public final class ClusterConcurrency implements HoldService {
 
     /** Whether this node has the holds of the cluster. */
     public boolean caughtUp() {
-        return subscribed.isDone() && log.caughtUp();
+        return entries.caughtUp();
     }
 
     private void wake() {
@@ -191,7 +180,7 @@ public final class ClusterConcurrency implements HoldService {
 
     @Override
     public CompletionStage<ReplicationResult> set(String upstream, Hold hold) {
-        return log.writeAndReport(Command.of(HOLDS, Map.of(upstream, hold.text())));
+        return entries.put(upstream, hold.text());
     }
 
     @Override

@@ -65,7 +65,7 @@ final class RoleWire {
 
     /** Call once, before sharding starts. The handlers run as tasks of the actor. */
     void listen(ActorRef<Runnable> actor, Consumer<Question> questions, Consumer<Reply> replies) {
-        SystemActors.receive(system, WIRE, actor, (byte[] bytes) -> {
+        SystemActors.receive(system, WIRE, actor::tell, (byte[] bytes) -> {
             try {
                 Envelope envelope = CBOR.readValue(bytes, Envelope.class);
                 if (envelope.question() != null) {

@@ -1,9 +1,8 @@
 package io.weir.node.sessions;
 
-import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.log.Command;
+import io.weir.node.cluster.SharedEntries;
 import io.weir.node.sessions.HmacCookieSigner.CookieKey;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.support.OnDemandTask;
@@ -12,7 +11,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -31,14 +29,14 @@ public final class CookieKeys {
     /** Starts following the cluster's keys. Until they are known a fresh key signs, which then becomes one of them. */
     public static CookieSigner start(ActorSystem<?> system) {
         NodeScope scope = NodeScope.of(system);
-        return scope.keep(CookieSigner.class, () -> follow(scope, ClusterLog.get(system)));
+        return scope.keep(CookieSigner.class, () -> follow(scope));
     }
 
-    private static CookieSigner follow(NodeScope scope, ClusterLog log) {
+    private static CookieSigner follow(NodeScope scope) {
         CookieKey own = fresh();
         HmacCookieSigner signer = new HmacCookieSigner(List.of(own));
         Map<String, String> known = new ConcurrentHashMap<>();
-        CompletionStage<Void> subscribed = log.subscribeLasting(SET, texts -> {
+        SharedEntries entries = SharedEntries.startLasting(scope.system(), SET, texts -> {
             known.putAll(texts);
             known.values().removeIf(String::isEmpty);
             if (!known.isEmpty()) {
@@ -48,13 +46,11 @@ public final class CookieKeys {
         scope.onSystem(system -> {
             OnDemandTask adding = Periodic.onDemand(system, "cookie-key", RETRY, () -> {
                 if (known.isEmpty()) {
-                    log.write(Command.of(SET, Map.of(own.id(), own.text())), ClusterLog.TIMEOUT);
+                    entries.store(Map.of(own.id(), own.text()));
                 }
                 return known.isEmpty();
             });
-            subscribed
-                    .thenCombine(log.whenCaughtUp(), (one, other) -> null)
-                    .thenRun(() -> adding.wakeAfter(Duration.ZERO));
+            entries.whenCaughtUp().thenRun(() -> adding.wakeAfter(Duration.ZERO));
         });
         return signer;
     }

@@ -32,18 +32,20 @@ public final class ClusterRevocations implements RevocationService {
     private final StalenessGuard operators = new StalenessGuard();
     private final SharedEntries entries;
 
+    /** Streams that are open when the node joins again go on being checked against the index. */
+    private record Lasting(RevocationIndex index, SharedEntries entries) {}
+
     private ClusterRevocations(ActorSystem<?> system) {
-        // Streams that are open when the node joins again go on being checked against it.
-        index = NodeScope.of(system).keep(RevocationIndex.class, () -> follow(ClusterLog.get(system)));
-        entries = SharedEntries.start(system, SET, texts -> {});
+        Lasting lasting = NodeScope.of(system).keep(Lasting.class, () -> follow(system));
+        index = lasting.index();
+        entries = lasting.entries();
         Periodic.start(system, "expired-revocations", FORGET_EVERY, () -> forgetExpired(system));
     }
 
-    private static RevocationIndex follow(ClusterLog log) {
+    private static Lasting follow(ActorSystem<?> system) {
         RevocationIndex index = new RevocationIndex();
-        index.consumers = log::tableVersion;
-        log.subscribeLasting(SET, texts -> changed(index, texts));
-        return index;
+        index.consumers = ClusterLog.get(system)::tableVersion;
+        return new Lasting(index, SharedEntries.startLasting(system, SET, texts -> changed(index, texts)));
     }
 
     /** Call before the node joins. */
