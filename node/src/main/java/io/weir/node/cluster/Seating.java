@@ -88,7 +88,9 @@ public final class Seating {
         zones.putAll(coreZones);
         awaySince.keySet().removeIf(name -> voting.get(name) != State.AWAY);
         voting.forEach((name, state) -> {
-            if (state == State.AWAY) {
+            if (state == State.AWAY && cores.contains(name)) {
+                awaySince.put(name, now); // it has returned without its log, and waits for its admission
+            } else if (state == State.AWAY) {
                 awaySince.putIfAbsent(name, now);
             }
         });

@@ -96,7 +96,7 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
                 .orElseGet(() -> new Step(Action.PROMOTE, learner));
     }
 
-    /** One at a time. */
+    /** One at a time. A node's former self goes first, because its log is lost. */
     private Optional<Step> forNewcomers() {
         return heard.stream()
                 .filter(one -> one.alive()
@@ -106,7 +106,9 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
                 .map(Heard::peer)
                 .filter(peer -> peer.stored() == 0 && peer.phase() == Peer.Phase.RUNNING && !group.has(peer.id()))
                 .min(Comparator.comparing(Peer::name))
-                .map(peer -> new Step(Action.ADMIT, new VoterId(peer.id(), peer.name())));
+                .map(peer -> away(peer.name())
+                        .map(former -> new Step(Action.REMOVE, former))
+                        .orElseGet(() -> new Step(Action.ADMIT, new VoterId(peer.id(), peer.name()))));
     }
 
     /** Its former self, or the voter that it was appointed to replace. */

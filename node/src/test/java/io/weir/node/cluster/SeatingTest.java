@@ -2,15 +2,20 @@ package io.weir.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.cluster.decide.CorePlan;
 import io.weir.node.cluster.decide.CorePlan.Candidate;
 import io.weir.node.cluster.decide.CorePlan.Standing;
+import io.weir.node.log.History;
+import io.weir.node.log.LogStatus;
+import io.weir.node.log.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that wants two core nodes and has one. {@code RoleSimulationTest} has the cases with voters. */
+/** A cluster that wants two core nodes and has one. {@code RoleSimulationTest} has more cases with voters. */
 class SeatingTest {
     private final Seating seating = new Seating(2, Duration.ofMinutes(1));
 
@@ -39,6 +44,49 @@ class SeatingTest {
 
         assertThat(appointed(40, "x")).isEmpty();
         assertThat(appointed(50, "x")).containsExactly("x");
+    }
+
+    @Test
+    void replacesALostVoterUnlessItsNodeHasReturnedAndWaitsForItsAdmission() {
+        assertThat(successorsOfALostVoter(List.of("a", "b"))).containsExactly("c");
+        assertThat(successorsOfALostVoter(List.of("a", "b", "c"))).isEmpty();
+    }
+
+    /** The voters that get a successor, two minutes after {@code c} has last been heard. */
+    private static List<String> successorsOfALostVoter(List<String> members) {
+        Seating three = new Seating(3, Duration.ofMinutes(1));
+        Peer self = new Peer(
+                "address",
+                "id",
+                "a",
+                new History("cluster", 0),
+                new Peer.Presence(1, true, true, true),
+                Peer.Phase.RUNNING,
+                Peer.Role.LEADER,
+                7,
+                7);
+        List<LogStatus.Voting> voters = Stream.of("a", "b", "c")
+                .map(name -> new LogStatus.Voting(name, 1, !name.equals("c")))
+                .toList();
+        LogStatus log = new LogStatus(
+                self,
+                voters,
+                List.of(),
+                Set.of(),
+                "",
+                "",
+                "",
+                new LogStatus.Comparison(0, "", List.of(), List.of(), false, false));
+        for (int second : List.of(0, 120)) {
+            three.observe(
+                    Optional.of(log),
+                    members.stream().map(name -> new Seating.Node(name, "", 2)).toList(),
+                    List.of(new Seating.Node("x", "", 3)),
+                    nanos(second));
+        }
+        return three.appoint(List.of(), nanos(120)).stream()
+                .map(CorePlan.Appointment::succeeds)
+                .toList();
     }
 
     private List<String> appointed(int second, String... edges) {

@@ -28,7 +28,7 @@ class VoterPlanTest {
             a b:learner c:new                | PROMOTE b
             a b:learner:away                 | REMOVE b
             a b c:away d:new                 | ADMIT d
-            a b c:away c2:new                | ADMIT c2
+            a b c:away c2:new                | REMOVE c
             a b c:away c2:learner:behind     | none
             a b c:away c2:learner            | REMOVE c
             a b c:away c2                    | REMOVE c
