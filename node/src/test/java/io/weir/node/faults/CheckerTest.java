@@ -133,6 +133,21 @@ class CheckerTest {
     }
 
     @Test
+    void aStartCountsFromWhenTheProcessListensAlsoIfItsClockIsSetMeanwhile() {
+        History history = new History();
+        List.of(
+                        fault(1, Kind.KILL.of(C1)),
+                        fault(2, Kind.START.of(C1)),
+                        fault(3, Kind.STEP_CLOCK.of(C1)),
+                        new Listening(9_000, C1))
+                .forEach(history::add);
+        Timeline timeline = new Timeline(history);
+
+        assertThat(List.of(timeline.recovered(23_000, 23_100), timeline.recovered(25_000, 25_100)))
+                .containsExactly(false, true);
+    }
+
+    @Test
     void aCrashOfAllCoreNodesMayLoseOnlyTheSessionsOfItsLastMinute() {
         Event started = fault(101, Kind.START.of(Host.CORES));
         Event moved = session(140, "b");
