@@ -130,6 +130,9 @@ class CheckerTest {
         assertThat(broken(fault(1, Kind.CUT.between(List.of(C1), List.of(C2))), calm(2, C1), calm(2, C3)))
                 .as("either side may be chosen")
                 .isEmpty();
+        Event four = fault(0, Kind.NEW_CORES.of(C1, C2, C3, E1));
+        assertThat(broken(four, fault(20, Kind.KILL.of(C1)), calm(21, E1))).containsExactly(Promise.SERVED);
+        assertThat(broken(four, fault(20, Kind.KILL.of(C1, C2)), calm(21, E1))).isEmpty();
     }
 
     @Test

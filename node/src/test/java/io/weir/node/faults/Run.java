@@ -98,13 +98,13 @@ final class Run implements AutoCloseable {
         workload.stop();
     }
 
-    /** Records the core nodes whenever a leader has three others than before. */
+    /** Records the voters whenever a leader has others than before. There are four if one has returned during its replacement. */
     private void followCores(List<Host> first) {
         AtomicReference<List<Host>> known = new AtomicReference<>(first);
         for (Host host : Host.ALL) {
             observe(CORES_MILLIS, () -> {
                 List<Host> cores = clients.votersIfLeader(host);
-                if (cores.size() == Host.CORES.size() && !cores.equals(known.getAndSet(cores))) {
+                if (cores.size() >= Host.CORES.size() && !cores.equals(known.getAndSet(cores))) {
                     history.add(new Event.Injected(history.now(), Kind.NEW_CORES.of(cores)));
                 }
             });

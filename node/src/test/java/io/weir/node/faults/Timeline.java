@@ -199,7 +199,7 @@ final class Timeline {
     boolean connected(Host host, long from, long to) {
         List<Host> common = new ArrayList<>(Host.ALL);
         during(from, to).forEach(state -> common.retainAll(state.side(host)));
-        return common.size() >= 2;
+        return !sometime(from, to, state -> common.size() * 2 <= state.cores().size());
     }
 
     /**
