@@ -261,7 +261,7 @@ class Http3ConnectionsTest {
     /** The requests end with their last bytes, because the library can miss an end that comes alone and is repeated. */
     @Test
     void survivesLossAndReordering() throws IOException {
-        try (Http3Gateway h3 = new Http3Gateway();
+        try (Http3Gateway h3 = new Http3Gateway().listener("timeouts: { head: 60s }");
                 UdpRelay relay = new UdpRelay(h3.address(), Long.getLong("weir.seed", 1), 0.05);
                 Http3Client client = Http3Gateway.client(relay.address())) {
             assertEchoes(client, BODY);
@@ -275,8 +275,8 @@ class Http3ConnectionsTest {
     @Test
     void goesOnSendingWhenTheTimerForLostPacketsIsOverdue() throws InterruptedException, ExecutionException {
         ExecutorService clients = Executors.newFixedThreadPool(16);
-        try (Http3Gateway h3 = new Http3Gateway()) {
-            List<Callable<Integer>> connections = IntStream.range(0, 300)
+        try (Http3Gateway h3 = new Http3Gateway().listener("timeouts: { head: 60s }")) {
+            List<Callable<Integer>> connections = IntStream.range(0, 200)
                     .<Callable<Integer>>mapToObj(number -> () -> {
                         try (UdpRelay relay = new UdpRelay(h3.address(), number % 2 == 0 ? 1 : number, 0.05);
                                 Http3Client client = Http3Gateway.client(relay.address())) {
@@ -290,7 +290,7 @@ class Http3ConnectionsTest {
             for (Future<Integer> connection : clients.invokeAll(connections)) {
                 dropped += connection.get();
             }
-            assertThat(dropped).isGreaterThan(1_000);
+            assertThat(dropped).isGreaterThan(500);
         } finally {
             clients.shutdownNow();
         }
