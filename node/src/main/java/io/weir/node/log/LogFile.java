@@ -57,6 +57,7 @@ final class LogFile implements RaftStore {
 
     private long size;
     private long stored;
+    private long storedSnapshot;
     private Consumer<IOException> onFailure = failure -> {};
 
     /**
@@ -150,6 +151,7 @@ final class LogFile implements RaftStore {
             file.mark().write(disk);
         }
         file.stored = file.lastIndex();
+        file.storedSnapshot = file.snapshotIndex();
         return Optional.of(file);
     }
 
@@ -335,6 +337,11 @@ final class LogFile implements RaftStore {
         return stored;
     }
 
+    /** The index of the snapshot that is on disk. After a failed write, it is below {@link #snapshotIndex}. */
+    long storedSnapshot() {
+        return storedSnapshot;
+    }
+
     long lastIndex() {
         return entries.isEmpty() ? snapshotIndex() : entries.lastKey();
     }
@@ -485,6 +492,7 @@ final class LogFile implements RaftStore {
         size = disk.size();
         mark().write(disk);
         stored = lastIndex();
+        storedSnapshot = snapshotIndex();
     }
 
     @Override

@@ -213,7 +213,7 @@ final class Voter {
                 inline = false;
             }
         }
-        merger.merge(state.tables(), file.snapshotIndex());
+        merger.merge(state.tables(), file.storedSnapshot());
     }
 
     /** The library keeps a tenth of the entries before a snapshot, and corrupts its log if an earlier one has dropped them. */
@@ -233,7 +233,7 @@ final class Voter {
     private void retainAfter(long snapshotIndex) {
         List<TableDisk.Base> named = state.tables().bases();
         later(() -> {
-            if (file.snapshotIndex() == snapshotIndex) {
+            if (file.storedSnapshot() == snapshotIndex) {
                 file.tables()
                         .retain(Stream.concat(named.stream(), state.tables().bases().stream())
                                 .toList());
@@ -246,7 +246,7 @@ final class Voter {
     private void limitHeap() {
         try {
             if (merger.isFull(state.tables())) {
-                merger.mergeNow(state.tables(), file.snapshotIndex());
+                merger.mergeNow(state.tables(), file.storedSnapshot());
             }
         } catch (IOException e) {
             fail(String.valueOf(e.getMessage()));

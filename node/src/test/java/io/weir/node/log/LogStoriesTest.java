@@ -356,6 +356,29 @@ class LogStoriesTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void snapshotThatCannotBeStoredLeavesTheTablesAsItsPredecessorNeedsThem(int voters) {
+        story(voters, world -> {
+            Machine full = world.leader();
+            full.disk.tables.memoryBytes = 200;
+            full.disk.tables.worker = Runnable::run;
+            for (int i = 0; i < 250; i++) {
+                assertThat(writes(world, full)).isTrue();
+            }
+            full.disk.nearlyFull = true;
+            while (full.status().failure().isEmpty()) {
+                writes(world, full);
+            }
+            world.run(5_000);
+            assertThat(full.status().damage()).isEmpty();
+            full.disk.nearlyFull = false;
+            world.heal();
+
+            assertThat(full.disk.setAside).isEmpty();
+        });
+    }
+
     @Test
     void fullDiskOfTheLeaderStopsNoChanges() {
         story(3, world -> {

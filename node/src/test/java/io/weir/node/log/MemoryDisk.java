@@ -25,6 +25,10 @@ final class MemoryDisk implements LogDisk {
     final List<String> setAside = new ArrayList<>();
     int copies;
     boolean full;
+
+    /** There is room for entries and merges, but not for a second file of the log. */
+    boolean nearlyFull;
+
     boolean powered = true;
     /** Runs when the next write is partly done. */
     @Nullable
@@ -137,6 +141,9 @@ final class MemoryDisk implements LogDisk {
 
     @Override
     public void replace(Iterator<byte[]> content) throws IOException {
+        if (nearlyFull) {
+            throw new IOException("No space left on device");
+        }
         writeAtomically(() -> {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             content.forEachRemaining(all::writeBytes);
