@@ -73,6 +73,16 @@ public record LogStatus(
         return hasLog() || alive.stream().anyMatch(peer -> peer.history().exists());
     }
 
+    /** The names of running nodes that have stored nothing, and do not vote. A new voter may not have reported its first entry yet. */
+    public List<String> withoutLog() {
+        return alive.stream()
+                .filter(peer -> peer.stored() == 0)
+                .map(Peer::name)
+                .filter(name -> voters.stream()
+                        .noneMatch(voter -> voter.alive() && voter.name().equals(name)))
+                .toList();
+    }
+
     /** The running nodes with the same log. */
     public List<Peer> fellows() {
         return alive.stream()

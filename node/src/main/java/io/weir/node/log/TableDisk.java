@@ -53,6 +53,11 @@ public interface TableDisk {
     /** How much heap the rows may take that have changed since the last merge. The same on all nodes. */
     int memoryBytes();
 
+    /** How much heap the rows may take that wait for a merge, for example while the disk is full. */
+    default long maxBacklogBytes() {
+        return 3L * memoryBytes();
+    }
+
     /** One thread for what must not delay a loop. */
     Executor worker();
 

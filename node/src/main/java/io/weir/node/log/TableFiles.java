@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class TableFiles implements TableDisk {
     static final Pattern NAME = Pattern.compile("(.+)\\.([0-9]{1,18})");
 
+    private static final long MIN_BACKLOG_BYTES = 24L << 20;
     private static final Logger LOG = LoggerFactory.getLogger(TableFiles.class);
 
     /** Of all that a start deletes. */
@@ -70,6 +71,12 @@ public final class TableFiles implements TableDisk {
     @Override
     public int memoryBytes() {
         return memoryBytes;
+    }
+
+    /** Merging more often does not shorten the time for which a node serves with a full disk. */
+    @Override
+    public long maxBacklogBytes() {
+        return Math.max(TableDisk.super.maxBacklogBytes(), MIN_BACKLOG_BYTES);
     }
 
     @Override

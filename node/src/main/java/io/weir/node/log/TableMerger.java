@@ -17,8 +17,6 @@ final class TableMerger {
     /** In multiples of {@link TableDisk#memoryBytes}: from here on, the heap matters more than a node that fetches. */
     private static final int URGENT = 2;
 
-    private static final int FULL = 3;
-
     private final TableDisk disk;
     private final Loop loop;
     private final Object merging = new Object();
@@ -37,7 +35,7 @@ final class TableMerger {
 
     /** Whether the closed layers take so much heap that no more changes may be applied. */
     boolean isFull(Tables tables) {
-        return tables.backlog() > (long) FULL * disk.memoryBytes();
+        return tables.backlog() > disk.maxBacklogBytes();
     }
 
     /** Another node is fetching a base. */

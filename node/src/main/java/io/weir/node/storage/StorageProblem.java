@@ -48,12 +48,10 @@ record StorageProblem(String node, Kind kind, String text) {
             found.add(new StorageProblem(
                     self, Kind.DIFFERENT, "inconsistent: " + log.comparison().problem()));
         }
-        for (Peer peer : log.hasLeader() ? List.<Peer>of() : log.alive()) {
-            if (peer.stored() == 0
-                    && log.voters().stream()
-                            .anyMatch(voter -> !voter.alive() && voter.name().equals(peer.name()))) {
+        for (String name : log.hasLeader() ? List.<String>of() : log.withoutLog()) {
+            if (log.voters().stream().anyMatch(voter -> voter.name().equals(name))) {
                 found.add(new StorageProblem(
-                        peer.name(),
+                        name,
                         Kind.WAITING,
                         "waiting for a majority to admit it: it has lost its log; its /health/ready has the reason"));
             }

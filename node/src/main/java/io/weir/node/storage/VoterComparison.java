@@ -2,7 +2,6 @@ package io.weir.node.storage;
 
 import io.weir.node.log.Housekeeping;
 import io.weir.node.log.LogStatus;
-import io.weir.node.log.Peer;
 import io.weir.protocol.admin.VerificationReport;
 import io.weir.protocol.admin.VerificationReport.Check;
 import java.util.HashSet;
@@ -36,13 +35,7 @@ final class VoterComparison {
 
     synchronized void add(LogStatus status) {
         latest = status;
-        // A follower may have heard last of a new voter before that had stored anything.
-        status.alive().stream()
-                .filter(peer -> peer.stored() == 0)
-                .map(Peer::name)
-                .filter(name -> status.voters().stream()
-                        .noneMatch(voter -> voter.alive() && voter.name().equals(name)))
-                .forEach(repairing::add);
+        repairing.addAll(status.withoutLog());
         LogStatus.Comparison comparison = status.comparison();
         // A later comparison takes the place of this one, and builds on the digests of its tables.
         if (index > 0

@@ -89,6 +89,7 @@ public final class Mailbox implements Executor {
             }
             long wait = runDueTimer();
             if (wait > 0 && tasks.isEmpty() && !woken.getAndSet(false) && !stopped) {
+                Thread.interrupted(); // a flag that a task has left would end each sleep at once
                 LockSupport.parkNanos(this, wait);
             }
         }

@@ -68,15 +68,7 @@ class SeatingTest {
         List<LogStatus.Voting> voters = Stream.of("a", "b", "c")
                 .map(name -> new LogStatus.Voting(name, 1, !name.equals("c")))
                 .toList();
-        LogStatus log = new LogStatus(
-                self,
-                voters,
-                List.of(),
-                Set.of(),
-                "",
-                "",
-                "",
-                new LogStatus.Comparison(0, "", List.of(), List.of(), false, false));
+        LogStatus log = new LogStatus(self, voters, List.of(), Set.of(), "");
         for (int second : List.of(0, 120)) {
             three.observe(
                     Optional.of(log),

@@ -22,10 +22,6 @@ final class Timeline {
     /** The time that the cluster has after a repair. */
     static final long RECOVERY_MILLIS = 15_000;
 
-    /** Faults that keep a process from listening. */
-    private static final Set<Kind> INTERRUPTIONS =
-            Set.of(Kind.KILL, Kind.POWER_CUT, Kind.STOP, Kind.FREEZE, Kind.RESTART);
-
     /** Before the history, the cluster has always been whole. */
     private static final long ALWAYS = Long.MIN_VALUE / 2;
 
@@ -143,10 +139,14 @@ final class Timeline {
                         listening.stream().filter(event -> event.host() == host && event.at() >= start.at()),
                         injected.stream()
                                 .filter(event -> event.at() > start.at()
-                                        && INTERRUPTIONS.contains(event.fault().kind())
+                                        && interrupts(event.fault().kind())
                                         && event.fault().hosts().contains(host)))
                 .mapToLong(Event::at)
                 .reduce(start.at() + RECOVERY_MILLIS, Math::min);
+    }
+
+    private static boolean interrupts(Kind kind) {
+        return kind.isCrash() || kind == Kind.STOP || kind == Kind.FREEZE;
     }
 
     List<Injected> faults() {

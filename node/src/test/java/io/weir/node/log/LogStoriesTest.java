@@ -367,9 +367,10 @@ class LogStoriesTest {
                 assertThat(writes(world, full)).isTrue();
             }
             full.disk.nearlyFull = true;
-            while (full.status().failure().isEmpty()) {
+            for (int i = 0; i < 1_000 && full.status().failure().isEmpty(); i++) {
                 writes(world, full);
             }
+            assertThat(full.status().failure()).isNotEmpty();
             world.run(5_000);
             assertThat(full.status().damage()).isEmpty();
             full.disk.nearlyFull = false;

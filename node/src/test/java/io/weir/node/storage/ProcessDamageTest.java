@@ -176,6 +176,7 @@ class ProcessDamageTest {
         Path file = data(node).resolve("log/entries");
         Object before = Files.getAttribute(file, "fileKey");
         for (int i = 0; before.equals(Files.getAttribute(file, "fileKey")); i++) {
+            assertThat(i).as("changes without a snapshot").isLessThan(1_000);
             cluster.send(node, "PUT", "/v1/consumers/filler-" + i, "application/json", "{}");
         }
     }

@@ -2,6 +2,7 @@ package io.weir.node.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,15 @@ class MailboxTest {
         });
 
         assertThat(count).isEqualTo(40_000);
+    }
+
+    @Test
+    void clearsAnInterruptBeforeItSleeps() {
+        mailbox.execute(() -> Thread.currentThread().interrupt());
+
+        Await.until(() -> "a task without the interrupt", () -> !CompletableFuture.supplyAsync(
+                        () -> Thread.currentThread().isInterrupted(), mailbox)
+                .join());
     }
 
     @Test
