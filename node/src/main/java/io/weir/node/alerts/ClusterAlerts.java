@@ -6,7 +6,7 @@ import io.weir.node.alerts.AlertState.Delivery;
 import io.weir.node.alerts.AlertState.Notice;
 import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.Election;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.RecordTexts;
 import io.weir.node.support.Worker;

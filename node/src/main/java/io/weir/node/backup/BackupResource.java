@@ -8,7 +8,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.TextBody;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.BackupsReport;
 import io.weir.protocol.admin.RestoreReport;

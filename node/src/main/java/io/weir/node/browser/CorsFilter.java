@@ -3,7 +3,7 @@ package io.weir.node.browser;
 import io.weir.config.model.FieldEdits;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.CorsRules;
-import io.weir.node.browser.decide.Preflight;
+import io.weir.node.state.decide.Preflight;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;

@@ -2,11 +2,11 @@ package io.weir.node.cache;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.MessageParts;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.PeerPlan;
 import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.Caches;

@@ -1,9 +1,9 @@
 package io.weir.node.certificates;
 
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.certificates.decide.CertificateRules;
-import io.weir.node.certificates.decide.CertificateRules.ChainOrder;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.x509.decide.CertificateRules;
+import io.weir.node.x509.decide.CertificateRules.ChainOrder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.weir.node.state.NodeCalls;
 import io.weir.protocol.cluster.CallMessage;
 import io.weir.protocol.cluster.CallMessage.Part;
 import java.io.ByteArrayOutputStream;

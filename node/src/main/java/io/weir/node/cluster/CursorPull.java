@@ -1,7 +1,8 @@
 package io.weir.node.cluster;
 
-import io.weir.node.cluster.NodeCalls.Node;
-import io.weir.node.cluster.NodeCalls.Topic;
+import io.weir.node.state.NodeCalls;
+import io.weir.node.state.NodeCalls.Node;
+import io.weir.node.state.NodeCalls.Topic;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.time.Duration;

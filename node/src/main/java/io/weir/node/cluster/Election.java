@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.state.NodeCalls;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.state.NodeCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

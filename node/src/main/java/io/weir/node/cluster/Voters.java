@@ -2,6 +2,7 @@ package io.weir.node.cluster;
 
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Metrics;
 import io.weir.protocol.admin.ClusterReport;
 import java.time.Duration;

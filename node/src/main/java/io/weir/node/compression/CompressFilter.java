@@ -3,6 +3,8 @@ package io.weir.node.compression;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.Route.Action;
+import io.weir.node.coding.Codings;
+import io.weir.node.coding.Compressor;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;

@@ -1,7 +1,10 @@
 package io.weir.node.compression;
 
 import io.weir.config.model.ContentCoding;
-import io.weir.node.compression.Decompressor.ContentCodingException;
+import io.weir.node.coding.Codings;
+import io.weir.node.coding.ContentDecoder;
+import io.weir.node.coding.ContentEncodingHeader;
+import io.weir.node.coding.Decompressor.ContentCodingException;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestTranslation;

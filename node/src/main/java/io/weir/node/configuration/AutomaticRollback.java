@@ -7,7 +7,7 @@ import io.weir.config.parse.Parts.Pending;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.ConfigService.Outcome;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.UsageReport;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.weir.node.configuration;
 
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.weir.node.configuration;
 
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.configuration.RevisionStore.Stored;
+import io.weir.node.state.NodeCalls;
 import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.budget.BudgetPolicy;
 import io.weir.node.budget.Budgets;
 import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.limits.LimitQuery;
+import io.weir.node.state.LimitQuery;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.SpendReport;

@@ -4,6 +4,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.Daemons;
 import io.weir.node.support.Metrics;

@@ -5,6 +5,7 @@ import io.weir.config.model.HostPort;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ReplicationResult;

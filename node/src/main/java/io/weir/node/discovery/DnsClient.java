@@ -2,7 +2,7 @@ package io.weir.node.discovery;
 
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.ConfigText;
-import io.weir.node.discovery.HostResolver.Address;
+import io.weir.node.state.HostResolver.Address;
 import io.weir.protocol.http.value.IpAddress;
 import java.io.IOException;
 import java.net.Inet6Address;

@@ -2,10 +2,10 @@ package io.weir.node.errors;
 
 import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.CursorPull;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.errors.ErrorStore.Changes;
 import io.weir.node.errors.ErrorStore.Cursor;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PrivateFiles;

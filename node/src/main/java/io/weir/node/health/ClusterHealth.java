@@ -2,11 +2,11 @@ package io.weir.node.health;
 
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.cluster.SystemActors;
-import io.weir.node.discovery.HostResolver;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.health.decide.HealthView;
 import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.ReplicationResult;

@@ -2,7 +2,6 @@ package io.weir.node.health;
 
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
-import io.weir.node.balancing.Shares;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
@@ -16,6 +15,7 @@ import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Probes;
+import io.weir.node.state.Shares;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.OnDemandTask;

@@ -1,12 +1,12 @@
 package io.weir.node.health;
 
 import io.weir.config.model.Upstream.Health;
-import io.weir.node.balancing.Shares;
 import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.health.HealthService.Outage;
 import io.weir.node.health.decide.HealthStatus;
 import io.weir.node.health.decide.HealthView;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.Shares;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;

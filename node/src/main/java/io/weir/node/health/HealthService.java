@@ -1,7 +1,7 @@
 package io.weir.node.health;
 
-import io.weir.node.discovery.HostResolver;
 import io.weir.node.health.decide.DrainMode;
+import io.weir.node.state.HostResolver;
 import io.weir.node.support.ReplicationResult;
 import java.time.Instant;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.quotas.ClusterQuotas;
 import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.InUse;
+import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;

@@ -11,6 +11,7 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.state.LimitQuery;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.LimitView;

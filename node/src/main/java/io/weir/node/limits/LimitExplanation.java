@@ -5,6 +5,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.parse.Units;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
+import io.weir.node.state.LimitQuery;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.admin.LimitView;

@@ -13,6 +13,7 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.state.LimitQuery;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import io.weir.node.admin.NodeModule;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
+import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.Replaying;

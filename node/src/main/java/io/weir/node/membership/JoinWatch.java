@@ -1,8 +1,8 @@
 package io.weir.node.membership;
 
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.util.List;

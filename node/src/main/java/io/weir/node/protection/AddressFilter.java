@@ -2,9 +2,9 @@ package io.weir.node.protection;
 
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Policy;
-import io.weir.node.protection.decide.AddressSet;
-import io.weir.node.protection.decide.AddressSet.IpNetwork;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.decide.AddressSet;
+import io.weir.node.state.decide.AddressSet.IpNetwork;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;

@@ -1,10 +1,10 @@
 package io.weir.node.routing;
 
 import io.weir.node.auth.AuthPorts;
-import io.weir.node.discovery.HostResolver;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.ConfigFiles;

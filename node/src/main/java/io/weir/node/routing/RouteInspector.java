@@ -10,7 +10,6 @@ import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
-import io.weir.node.versions.DeprecationHeaders;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.admin.ExplainReport;

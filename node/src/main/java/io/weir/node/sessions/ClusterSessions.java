@@ -2,7 +2,6 @@ package io.weir.node.sessions;
 
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
@@ -14,6 +13,7 @@ import io.weir.node.sessions.SessionPartition.SessionPartitionCommand;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.FileCheck;

@@ -1,8 +1,8 @@
 package io.weir.node.sessions;
 
 import io.weir.node.cluster.MessageParts;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.state.NodeCalls;
 import io.weir.protocol.cluster.SessionMessage.Session;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.weir.node.sessions;
 
 import io.weir.config.model.Upstream.Sticky;
-import io.weir.node.balancing.Eligibility;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.Eligibility;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.RoutePlan.WeightedTargets;

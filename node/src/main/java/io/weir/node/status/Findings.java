@@ -2,13 +2,13 @@ package io.weir.node.status;
 
 import io.weir.config.parse.Parts;
 import io.weir.node.certificates.CertificateService;
-import io.weir.node.certificates.decide.ExpiryLevel;
 import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.x509.decide.ExpiryLevel;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.ErrorsReport;

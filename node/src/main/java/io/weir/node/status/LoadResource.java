@@ -6,7 +6,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminServices.NodeInfo;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.protocol.admin.LoadReport;

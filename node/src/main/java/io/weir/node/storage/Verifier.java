@@ -1,8 +1,8 @@
 package io.weir.node.storage;
 
 import io.weir.node.cluster.CoreLog;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.log.LogStatus;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Daemons;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;

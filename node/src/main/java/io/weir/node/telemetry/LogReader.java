@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RecentRequests.Cursor;
 import io.weir.node.state.RecentRequests.Request;

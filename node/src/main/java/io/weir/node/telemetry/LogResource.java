@@ -10,7 +10,7 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RecentRequests.Cursor;
 import io.weir.node.telemetry.LogReader.Conditions;

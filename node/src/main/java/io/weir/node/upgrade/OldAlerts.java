@@ -1,7 +1,7 @@
 package io.weir.node.upgrade;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;

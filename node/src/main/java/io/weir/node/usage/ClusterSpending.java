@@ -2,7 +2,6 @@ package io.weir.node.usage;
 
 import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Release;
 import io.weir.node.consumers.ConsumerKeys;
@@ -11,6 +10,7 @@ import io.weir.node.log.Row;
 import io.weir.node.log.RowNames;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.Spending;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.usage.ClusterUsage.Step;

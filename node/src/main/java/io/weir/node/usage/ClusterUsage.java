@@ -2,10 +2,10 @@ package io.weir.node.usage;
 
 import io.weir.config.model.EnumNames;
 import io.weir.node.cluster.CursorPull;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.RowNames;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;

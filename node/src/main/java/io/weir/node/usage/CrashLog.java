@@ -1,6 +1,6 @@
 package io.weir.node.usage;
 
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;

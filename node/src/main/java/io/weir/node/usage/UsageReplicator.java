@@ -2,8 +2,8 @@ package io.weir.node.usage;
 
 import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.CursorPull.Page;
-import io.weir.node.cluster.NodeCalls;
-import io.weir.node.cluster.NodeCalls.Topic;
+import io.weir.node.state.NodeCalls;
+import io.weir.node.state.NodeCalls.Topic;
 import io.weir.node.support.Worker;
 import io.weir.node.usage.UsageStore.Content;
 import io.weir.node.usage.UsageStore.Cursor;

@@ -7,6 +7,7 @@ import io.weir.config.model.Upstream.Balance;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.Shares;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.weir.node.certificates.decide.CertificateRules.KeyKind;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.x509.decide.CertificateRules.KeyKind;
 import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.weir.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.state.NodeCalls;
 import io.weir.node.testkit.LocalCalls;
 import java.time.Duration;
 import java.util.ArrayList;

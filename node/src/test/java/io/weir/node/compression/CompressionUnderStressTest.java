@@ -2,6 +2,7 @@ package io.weir.node.compression;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.coding.Plain;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.NoLeaks;

@@ -3,6 +3,7 @@ package io.weir.node.compression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.ContentCoding;
+import io.weir.node.coding.Packed;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;

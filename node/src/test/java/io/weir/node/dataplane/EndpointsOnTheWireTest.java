@@ -8,7 +8,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Warnings;
-import io.weir.node.discovery.HostResolver.Address;
+import io.weir.node.state.HostResolver.Address;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshots;
 import io.weir.node.testkit.Documents;

@@ -2,10 +2,10 @@ package io.weir.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.discovery.HostResolver;
-import io.weir.node.discovery.HostResolver.Address;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.HostResolver;
+import io.weir.node.state.HostResolver.Address;
 import io.weir.node.state.Snapshots;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.InProcessCluster;

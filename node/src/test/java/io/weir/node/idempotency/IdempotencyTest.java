@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.limits.LimitQuery;
 import io.weir.node.state.ExplainService;
+import io.weir.node.state.LimitQuery;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.testkit.FrameBackend;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.NodeCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.weir.node.testkit;
 
 import io.weir.node.cluster.ConditionalEntries;
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.state.NodeCalls;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

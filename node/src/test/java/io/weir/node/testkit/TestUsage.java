@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.cluster.NodeCalls;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.usage.ClusterUsage;

@@ -13,6 +13,7 @@ import io.weir.node.auth.token.KeySource.Fetched;
 import io.weir.node.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.state.SecretText;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Metrics;

@@ -4,6 +4,7 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.SecretRef;
 import io.weir.node.state.CallContext;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.state.SecretText;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Failures;

@@ -1,5 +1,6 @@
 package io.weir.node.browser.decide;
 
+import io.weir.node.state.decide.Preflight;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;

@@ -7,6 +7,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.model.Route;
+import io.weir.node.x509.decide.CertificateHosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.weir.node.certificates.decide;
 
+import io.weir.node.x509.decide.ExpiryLevel;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

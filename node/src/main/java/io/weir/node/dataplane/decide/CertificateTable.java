@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.decide;
 
-import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.dataplane.decide.ClientHello.KeyType;
+import io.weir.node.x509.decide.CertificateHosts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

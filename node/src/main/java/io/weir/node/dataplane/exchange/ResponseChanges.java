@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.compression.DecompressedResponse;
+import io.weir.node.coding.DecompressedResponse;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ResponseObserver;

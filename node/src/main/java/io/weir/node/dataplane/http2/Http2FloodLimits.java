@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
-import io.weir.node.protection.decide.GcraRate;
+import io.weir.node.state.decide.GcraRate;
 
 /**
  * Per-connection limits on unproductive client activity (RFC 9113 §10.5). Each kind has a rate and burst far above what

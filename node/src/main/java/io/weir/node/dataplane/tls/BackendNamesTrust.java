@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.tls;
 
 import io.weir.config.model.Upstream.UpstreamTls;
-import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.x509.decide.CertificateHosts;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

@@ -7,11 +7,11 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.dataplane.decide.CertificateTable;
 import io.weir.node.dataplane.decide.CertificateTable.CoveredNames;
 import io.weir.node.dataplane.decide.ClientHello.KeyType;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.x509.decide.CertificateHosts;
 import java.lang.ref.Cleaner;
 
 /** A server certificate and its TLS context. Immutable; native memory is freed on garbage collection. */

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
-import io.weir.node.protection.decide.GcraRate;
+import io.weir.node.state.decide.GcraRate;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

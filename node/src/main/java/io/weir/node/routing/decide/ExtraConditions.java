@@ -2,9 +2,9 @@ package io.weir.node.routing.decide;
 
 import com.google.re2j.Pattern;
 import io.weir.config.model.Route.Match;
-import io.weir.node.protection.decide.AddressSet;
 import io.weir.node.routing.decide.PathGuards.NoCaptures;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
+import io.weir.node.state.decide.AddressSet;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

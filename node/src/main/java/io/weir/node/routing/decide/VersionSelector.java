@@ -1,7 +1,7 @@
 package io.weir.node.routing.decide;
 
 import io.weir.config.model.Api;
-import io.weir.node.browser.decide.Preflight;
+import io.weir.node.state.decide.Preflight;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;

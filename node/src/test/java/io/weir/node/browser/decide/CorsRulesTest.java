@@ -2,6 +2,7 @@ package io.weir.node.browser.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.state.decide.Preflight;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;

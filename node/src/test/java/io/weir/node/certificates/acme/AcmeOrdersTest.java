@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.node.certificates.CertificateService;
-import io.weir.node.certificates.decide.CertificateRules.KeyKind;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.node.x509.decide.CertificateRules.KeyKind;
 import io.weir.policy.api.testkit.Await;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;

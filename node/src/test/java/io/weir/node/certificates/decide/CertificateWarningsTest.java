@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.x509.decide.CertificateHosts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

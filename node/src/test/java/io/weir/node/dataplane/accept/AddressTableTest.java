@@ -3,7 +3,7 @@ package io.weir.node.dataplane.accept;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.dataplane.accept.AddressTable.ClientAddressState;
-import io.weir.node.protection.decide.GcraRate;
+import io.weir.node.state.decide.GcraRate;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.weir.node.dataplane.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.dataplane.decide.CertificateTable.CoveredNames;
 import io.weir.node.dataplane.decide.ClientHello.KeyType;
+import io.weir.node.x509.decide.CertificateHosts;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

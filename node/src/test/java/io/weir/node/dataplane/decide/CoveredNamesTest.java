@@ -2,8 +2,8 @@ package io.weir.node.dataplane.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.dataplane.decide.CertificateTable.CoveredNames;
+import io.weir.node.x509.decide.CertificateHosts;
 import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;

@@ -2,7 +2,6 @@ package io.weir.node.dataplane.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
@@ -11,6 +10,7 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.node.x509.decide.CertificateHosts;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.Socket;

@@ -2,7 +2,7 @@ package io.weir.node.protection.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.protection.decide.AddressSet.IpNetwork;
+import io.weir.node.state.decide.AddressSet.IpNetwork;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import java.net.InetAddress;

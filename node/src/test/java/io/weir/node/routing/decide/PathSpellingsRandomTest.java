@@ -3,10 +3,10 @@ package io.weir.node.routing.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.discovery.HostResolver;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.routing.decide.SpellingWorld.Habit;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.testkit.AnyWire;

@@ -1,0 +1,99 @@
+package io.weir.node.coding;
+
+import io.weir.config.model.ContentCoding;
+import io.weir.node.coding.Decompressor.ContentCodingException;
+import io.weir.policy.api.ResponseTranslation;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decompresses a backend response for translations that read it. Malformed or oversized content aborts the response,
+ * with a 502 if nothing has been sent yet.
+ */
+public final class DecompressedResponse implements ResponseTranslation {
+
+    private final long maxBytes;
+    private final boolean isHead;
+    private @Nullable ContentDecoder decoding;
+
+    /** @param maxBytes of the decoded body */
+    public DecompressedResponse(long maxBytes, boolean isHead) {
+        this.maxBytes = maxBytes;
+        this.isHead = isHead;
+    }
+
+    @Override
+    public void onHead(ParsedResponse head, Response to) {
+        ResponseHeaderLines lines = ResponseHeaderLines.of(head);
+        int status = head.status();
+        String coded = lines.joined("content-encoding");
+        List<ContentCoding> able = Arrays.stream(ContentCoding.values())
+                .filter(Codings::isAvailable)
+                .toList();
+        Optional<List<ContentCoding>> codings =
+                coded == null ? Optional.empty() : ContentEncodingHeader.codings(coded, able);
+        if (status == 304) {
+            to.passThrough(status, lines.weakTag().bytes());
+        } else if (status == 204
+                || status == 206
+                || codings.isEmpty()
+                || codings.get().isEmpty()) {
+            to.passThrough(status, lines.bytes());
+        } else {
+            if (!isHead) {
+                decoding = new ContentDecoder(codings.get(), maxBytes, 0);
+            }
+            to.head(status, lines.onBodyReplaced().drop("content-encoding").bytes());
+        }
+    }
+
+    @Override
+    public void onData(byte[] data, Response to) {
+        ContentDecoder known = decoding;
+        if (known != null) {
+            known.feed(data);
+        }
+    }
+
+    @Override
+    public boolean processMore(Response to) {
+        ContentDecoder known = decoding;
+        if (known == null) {
+            return false;
+        }
+        try {
+            byte[] piece = known.next();
+            to.body(piece);
+            return piece.length > 0;
+        } catch (ContentCodingException | ContentDecoder.TooLarge e) {
+            to.abort();
+            return false;
+        }
+    }
+
+    @Override
+    public void onEnd(byte[] trailers, Response to) {
+        ContentDecoder known = decoding;
+        try {
+            if (known != null) {
+                known.finish();
+            }
+            to.end(trailers);
+        } catch (ContentCodingException e) {
+            to.abort();
+        }
+    }
+
+    @Override
+    public void onClose() {
+        ContentDecoder known = decoding;
+        decoding = null;
+        if (known != null) {
+            known.close();
+        }
+    }
+}

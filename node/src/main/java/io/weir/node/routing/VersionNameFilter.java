@@ -1,0 +1,79 @@
+package io.weir.node.routing;
+
+import io.weir.config.model.Api;
+import io.weir.node.state.decide.MediaVersions;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.QueryBytes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Ensures that the backend sees only the version that the gateway chose. A request that names two could otherwise pass
+ * the policies of one and get the response of the other.
+ */
+final class VersionNameFilter implements Filter {
+    private static final Problem TWICE = Problem.of(400, "unknown-version", "The version is specified more than once");
+    private static final HeaderName ACCEPT = HeaderName.of("accept");
+
+    private final Api.By by;
+    private final HeaderName field;
+    private final HeaderName alike;
+    private final byte[] parameter;
+    private final String chosen;
+    private final List<String> others;
+
+    /** @param chosen a version of an API that is versioned by header, query or media type */
+    VersionNameFilter(Api api, Api.Version chosen) {
+        this.by = api.versioning().by();
+        String name = by == Api.By.MEDIA_TYPE ? "accept" : api.versioning().name();
+        this.field = by == Api.By.HEADER ? HeaderName.of(name) : ACCEPT;
+        this.alike = by == Api.By.HEADER ? HeaderName.loose(name) : ACCEPT;
+        this.parameter = name.getBytes(StandardCharsets.UTF_8);
+        this.chosen = chosen.name();
+        this.others = api.versions().stream()
+                .map(Api.Version::name)
+                .filter(other -> !other.equals(chosen.name()))
+                .toList();
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        boolean twice =
+                switch (by) {
+                    case HEADER -> {
+                        int first = head.indexOf(alike, 0);
+                        // Backends may read X_Version as X-Version.
+                        yield first >= 0 && (head.indexOf(field, 0) != first || head.indexOf(alike, first + 1) >= 0);
+                    }
+                    case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
+                    case MEDIA_TYPE -> {
+                        onlyChosen(exchange);
+                        yield false;
+                    }
+                    case PATH -> false;
+                };
+        if (twice) {
+            return exchange.deny(TWICE);
+        }
+        return Outcome.CONTINUE;
+    }
+
+    private void onlyChosen(FilterContext exchange) {
+        String accepted = exchange.head().joined(ACCEPT, ",");
+        if (accepted == null || accepted.indexOf(',') < 0) {
+            return;
+        }
+        String translated = accepted;
+        for (String other : others) {
+            translated = MediaVersions.renamed(translated, other, chosen);
+        }
+        if (!translated.equals(accepted)) {
+            exchange.request().setHeader(ACCEPT, translated);
+        }
+    }
+}

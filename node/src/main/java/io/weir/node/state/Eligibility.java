@@ -1,0 +1,115 @@
+package io.weir.node.state;
+
+import io.weir.config.model.Upstream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which endpoints may get a request: by health, priority and zone. */
+public final class Eligibility {
+    private Eligibility() {}
+
+    /**
+     * Whether so few endpoints are healthy that the health checks are probably at fault, and all are used. With several
+     * priorities or {@code first}, that is only assumed when none is healthy: a standby is there for the failure of all others.
+     */
+    public static boolean panic(UpstreamPlan upstream) {
+        EndpointPlan[] endpoints = upstream.endpoints();
+        int serving = 0;
+        int usable = 0;
+        boolean skipsNew = skipsNew(endpoints);
+        boolean tiered = upstream.model().balance().kind() == Upstream.Balance.Kind.FIRST;
+        for (EndpointPlan endpoint : endpoints) {
+            tiered |= endpoint.origin().priority() != endpoints[0].origin().priority();
+            if (endpoint.isServing() && !(skipsNew && endpoint.isNew())) {
+                serving++;
+                usable += endpoint.status().usable() ? 1 : 0;
+            }
+        }
+        return (!tiered || usable == 0)
+                && (long) usable * 100
+                        < (long) serving * upstream.model().health().panicPercent();
+    }
+
+    /** Endpoints without a passed probe get no traffic, and do not count towards panic, while another is healthy. */
+    private static boolean skipsNew(EndpointPlan[] endpoints) {
+        for (EndpointPlan endpoint : endpoints) {
+            if (!endpoint.isNew() && endpoint.isServing() && endpoint.status().usable()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isAvailable(
+            EndpointPlan[] endpoints, int index, long excluded, boolean panic, boolean skipsNew) {
+        return !isExcluded(excluded, index)
+                && !(skipsNew && endpoints[index].isNew())
+                && endpoints[index].isServing()
+                && (panic || endpoints[index].status().usable());
+    }
+
+    private static boolean isExcluded(long mask, int index) {
+        return (mask >>> index & 1) != 0; // Java shifts by index % 64, as BalancingPicker specifies
+    }
+
+    /** The first priority with an available endpoint. */
+    private static int priority(EndpointPlan[] endpoints, long excluded, boolean panic, boolean skipsNew) {
+        int first = Integer.MAX_VALUE;
+        for (int i = 0; i < endpoints.length && first > 0; i++) {
+            if (isAvailable(endpoints, i, excluded, panic, skipsNew)) {
+                first = Math.min(first, endpoints[i].origin().priority());
+            }
+        }
+        return first;
+    }
+
+    /**
+     * Sets the weights of the endpoints that may be picked, and 0 for the others.
+     *
+     * @param zone preferred while at least half of its weight is available; empty: none
+     */
+    public static void weigh(EndpointPlan[] endpoints, long excluded, boolean panic, String zone, int[] weights) {
+        boolean skipsNew = skipsNew(endpoints);
+        int priority = priority(endpoints, excluded, panic, skipsNew);
+        long inZone = 0;
+        long availableInZone = 0;
+        for (int i = 0; i < endpoints.length; i++) {
+            EndpointPlan.Origin origin = endpoints[i].origin();
+            boolean due = origin.priority() == priority && !(skipsNew && endpoints[i].isNew());
+            weights[i] = due && isAvailable(endpoints, i, excluded, panic, skipsNew) ? endpoints[i].weight() : 0;
+            if (due && !zone.isEmpty() && zone.equals(origin.zone())) {
+                inZone += endpoints[i].weight();
+                availableInZone += weights[i];
+            }
+        }
+        if (!panic && availableInZone > 0 && availableInZone * 2 >= inZone) {
+            for (int i = 0; i < endpoints.length; i++) {
+                weights[i] = zone.equals(endpoints[i].origin().zone()) ? weights[i] : 0;
+            }
+        }
+    }
+
+    /**
+     * The endpoint of a session, if it is healthy and no endpoint of an earlier priority is. It may be new to this node: the node
+     * that began the session can have seen a probe pass earlier.
+     */
+    public static @Nullable EndpointPlan ofSession(EndpointPlan[] endpoints, String id, long excluded, boolean panic) {
+        for (int i = 0; i < endpoints.length; i++) {
+            EndpointPlan endpoint = endpoints[i];
+            if (endpoint.isCalled(id)) {
+                boolean skipsNew = skipsNew(endpoints);
+                boolean serves = !isExcluded(excluded, i)
+                        && (endpoint.status().usable() || panic && !(skipsNew && endpoint.isNew()))
+                        && endpoint.origin().priority() <= priority(endpoints, excluded, panic, skipsNew);
+                return serves ? endpoint : null;
+            }
+        }
+        return null;
+    }
+
+    /** Whether a session stays with its endpoint. */
+    public static boolean keepsSession(UpstreamPlan upstream, String id) {
+        boolean panic = panic(upstream);
+        EndpointPlan endpoint = ofSession(upstream.endpoints(), id, 0, panic);
+        return endpoint != null && (panic || !endpoint.status().movesSessions());
+    }
+}
