@@ -73,7 +73,9 @@ public record PolicyKind<P extends Policy>(
         /** Responses depend on its settings in another way. Its {@code toString} becomes part of cache keys. */
         VARIES_RESPONSES,
         /** Provides the variables and keys of MCP to the other policies of its route. */
-        READS_MCP
+        READS_MCP,
+        /** Allows what is otherwise denied, as CORS does: a route without it is stricter than one with it. */
+        OPENS
     }
 
     /** Found with {@link ServiceLoader}. */

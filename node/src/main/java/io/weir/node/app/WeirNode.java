@@ -42,6 +42,7 @@ import io.weir.node.log.FileDisk;
 import io.weir.node.membership.JoinWatch;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.ReleaseGuard;
+import io.weir.node.plugins.Plugins;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.secrets.Sealer;
@@ -151,7 +152,7 @@ final class WeirNode implements RejoinLoop.Node {
         process.telemetry().forgetSources();
         process.dataPlane().ifPresent(running -> lifecycle.watchLoops(running::stall));
         DurableDataAge durable = DataDirectory.durable(settings.dataDir(), Instant.now());
-        Membership own = Membership.start(settings, durable, Optional.of(process.scope));
+        Membership own = Membership.start(settings, durable, Plugins.roles(), Optional.of(process.scope));
         membership = own;
         own.rejoinIf(() -> !stopRequested.get() && (settings.isolated() != IsolationMode.STOP || own.wasReplaced()));
         own.onRejoin(() -> enforceShutdownDeadline(own));

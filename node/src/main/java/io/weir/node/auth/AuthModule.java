@@ -17,6 +17,7 @@ import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.revocation.RevocationResource;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.state.Callers;
 import io.weir.node.state.NodeServices;
 import io.weir.node.support.Metrics;
 import io.weir.node.usage.ClusterUsage;
@@ -52,7 +53,11 @@ public final class AuthModule implements NodeModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        AuthFilters auth = gateway.service(AuthFilters.class);
+        AuthPorts ports = new AuthPorts(gateway.services(), gateway.secrets(), gateway.files(), gateway.workerPool());
+        AuthFilters auth = new AuthFilters(
+                gateway, ports, gateway.lasting(AuthenticationState.class, () -> new AuthenticationState(ports)));
+        gateway.provide(AuthFilters.class, auth);
+        gateway.provide(Callers.class, new Callers(auth::identityFields, auth.consumers()::findConfigured));
         filters.optional(Stage.SANITIZE, auth::dropIdentity);
         filters.optional(Stage.SANITIZE, auth::withheld);
         filters.optional(Stage.SANITIZE, auth::referer);

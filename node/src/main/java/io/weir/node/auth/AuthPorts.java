@@ -10,36 +10,28 @@ import io.weir.policy.api.ConfigFiles;
 import java.util.concurrent.Executor;
 
 /** The services that authentication uses. */
-public interface AuthPorts {
-    NodeServices services();
-
-    default Limiters limiters() {
-        return services().get(Limiters.class);
+public record AuthPorts(NodeServices services, Secrets secrets, ConfigFiles files, Executor workers) {
+    Limiters limiters() {
+        return services.get(Limiters.class);
     }
 
-    Secrets secrets();
-
-    default Revocations revocations() {
-        return services().get(Revocations.class);
+    Revocations revocations() {
+        return services.get(Revocations.class);
     }
 
-    default StoredConsumers consumers() {
-        return services().get(StoredConsumers.class);
+    StoredConsumers consumers() {
+        return services.get(StoredConsumers.class);
     }
 
-    default HttpCalls calls() {
-        return services().get(HttpCalls.class);
+    HttpCalls calls() {
+        return services.get(HttpCalls.class);
     }
 
-    ConfigFiles files();
-
-    Executor workers();
-
-    default IdentityProviders providers() {
-        return services().get(IdentityProviders.class);
+    IdentityProviders providers() {
+        return services.get(IdentityProviders.class);
     }
 
-    default ReplayDetector replays() {
-        return services().get(ReplayDetector.class);
+    ReplayDetector replays() {
+        return services.get(ReplayDetector.class);
     }
 }

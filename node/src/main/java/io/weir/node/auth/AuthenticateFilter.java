@@ -2,6 +2,7 @@ package io.weir.node.auth;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
+import io.weir.config.parse.Suggestion;
 import io.weir.node.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.auth.Authenticator.CredentialStripper;
 import io.weir.node.auth.Authenticator.Result;
@@ -11,6 +12,7 @@ import io.weir.node.auth.decide.CredentialRequirement.State;
 import io.weir.node.auth.token.OwnIssuer;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DenialFormat;
+import io.weir.node.state.DryRun;
 import io.weir.node.state.StalenessGuard;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
@@ -64,6 +66,7 @@ public final class AuthenticateFilter implements Filter {
     private final StalenessGuard freshness;
     private final FailedLoginLimiter guesses;
     private final String wanted;
+    private final ConsumerIndex consumers;
     private final @Nullable ConsumerScope scope;
     private final HeaderName[] identityHeaders;
 
@@ -74,8 +77,10 @@ public final class AuthenticateFilter implements Filter {
             IdentityHeaderTemplates forwarded,
             Revocations revocations,
             FailedLoginLimiter guesses,
+            ConsumerIndex consumers,
             @Nullable ConsumerScope scope,
             HeaderName[] identityHeaders) {
+        this.consumers = consumers;
         this.scope = scope;
         this.identityHeaders = identityHeaders;
         this.guesses = guesses;
@@ -133,6 +138,7 @@ public final class AuthenticateFilter implements Filter {
                 forwarded,
                 ports.revocations(),
                 guesses,
+                consumers,
                 policy.consumerGroups().isEmpty() ? null : new ConsumerScope(policy.consumerGroups(), consumers),
                 IdentityHeaders.writtenBy(policy).stream()
                         .map(HeaderName::loose)
@@ -293,6 +299,11 @@ public final class AuthenticateFilter implements Filter {
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
         exchange.request().reserveHeaders(identityHeaders);
+        DryRun run = DryRun.of(exchange);
+        if (run != null && !run.consumer().isEmpty()) {
+            note.accept(assumption(run.consumer(), run.isReplay()));
+            return assume(exchange, consumers.assumed(run.consumer()));
+        }
         if (owner(exchange.head()) != null) {
             note.accept("this is a page of the login, which the gateway serves itself");
             exchange.response().send(302, "", new byte[0]);
@@ -304,9 +315,18 @@ public final class AuthenticateFilter implements Filter {
         return new CredentialCheck(this, exchange, authenticators, need).dryRun();
     }
 
-    /** For a request that is only explained: continues as if the caller had sent valid credentials. */
-    public Outcome assume(FilterContext exchange, Identity identity) {
-        exchange.request().reserveHeaders(identityHeaders);
+    /** Tokens can name any consumer, so an unknown one is no error. */
+    private String assumption(String name, boolean isReplay) {
+        String text = "assumed to be " + name;
+        if (!isReplay && consumers.find(name) == null) {
+            List<String> names = consumers.all().stream().map(one -> one.name()).toList();
+            text += ", but no such consumer is configured" + Suggestion.didYouMean(name, names);
+        }
+        return consumers.hasOnlyInvalidKeys(name) ? text + ", but none of its API keys is valid now" : text;
+    }
+
+    /** Continues as if the caller had sent valid credentials. */
+    private Outcome assume(FilterContext exchange, Identity identity) {
         if (isRevoked(identity) || identity.consumer().disabled()) {
             exchange.log().denialReason(isRevoked(identity) ? DenialReason.REVOKED : DenialReason.DISABLED);
             return exchange.deny(UNAUTHENTICATED);

@@ -399,7 +399,7 @@ public final class ConsumerIndex {
     }
 
     /** For a request that is only explained. A declared consumer has the scopes of all its keys. */
-    public Identity assumed(String name) {
+    Identity assumed(String name) {
         Compiled known = compiled(name);
         return known == null
                 ? undeclared(name, "jwt")
@@ -410,7 +410,7 @@ public final class ConsumerIndex {
     }
 
     /** Whether the consumer has API keys, and all of them are revoked or outside their validity. */
-    public boolean hasOnlyInvalidKeys(String name) {
+    boolean hasOnlyInvalidKeys(String name) {
         Compiled known = compiled(name);
         return known != null && !known.keys.isEmpty() && known.keys.stream().noneMatch(this::isValid);
     }

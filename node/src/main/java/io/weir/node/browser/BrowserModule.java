@@ -17,7 +17,8 @@ public final class BrowserModule implements CoreModule {
                                 BrowserPolicy.Cors.class,
                                 "a mapping such as { origins: [\"https://app.example.com\"] }",
                                 CorsReader::read,
-                                Rule.ONCE_PER_ROUTE)
+                                Rule.ONCE_PER_ROUTE,
+                                Rule.OPENS)
                         .usesNothing(),
                 PolicyKind.of(
                                 "csrf",
@@ -40,6 +41,10 @@ public final class BrowserModule implements CoreModule {
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         filters.perPolicy(Stage.CORS, BrowserPolicy.Cors.class, CorsFilter::new);
         filters.perPolicy(Stage.PROTECT, BrowserPolicy.Csrf.class, CsrfFilter::new);
-        filters.none(BrowserPolicy.SecurityHeaders.class);
+        filters.beforeRejections(BrowserPolicy.Cors.class, CorsFilter::new);
+        filters.responseEdits(BrowserPolicy.Cors.class, policy -> CorsFilter.REMOVE_UPSTREAM_CORS);
+        filters.serves(BrowserPolicy.SecurityHeaders.class);
+        filters.responseEdits(BrowserPolicy.SecurityHeaders.class, policy -> new SecurityHeaderEdits(policy).edits());
+        filters.defaultHeaders(BrowserPolicy.SecurityHeaders.class, policy -> new SecurityHeaderEdits(policy).missing());
     }
 }

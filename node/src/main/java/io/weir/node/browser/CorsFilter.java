@@ -3,8 +3,8 @@ package io.weir.node.browser;
 import io.weir.config.model.FieldEdits;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.CorsRules;
+import io.weir.node.state.Routing;
 import io.weir.node.state.decide.Preflight;
-import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Responds to CORS preflights and adds CORS headers to all other responses. Runs before filters that may reject, so
  * that pages can read errors and because preflights carry no credentials.
  */
-public final class CorsFilter implements Filter {
+public final class CorsFilter implements Routing.Preflights {
     /** Removes the backend's CORS headers, since browsers reject duplicates. */
     public static final FieldEdits REMOVE_UPSTREAM_CORS = new FieldEdits(
             Map.of(),

@@ -2,7 +2,7 @@ package io.weir.node.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.SecretRef;
-import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.support.FileStamp;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,14 +1,16 @@
 package io.weir.node.compression;
 
+import io.weir.config.model.Route;
 import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.policy.api.PolicyModule;
+import io.weir.node.state.CoreModule;
 import io.weir.policy.api.Stage;
 import java.util.List;
+import java.util.Optional;
 
 /** The policies {@code compress} and {@code decompress}. */
-public final class CompressionModule implements PolicyModule {
+public final class CompressionModule implements CoreModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(
@@ -30,8 +32,13 @@ public final class CompressionModule implements PolicyModule {
     }
 
     @Override
-    public void addFilters(Filters filters, Gateway gateway) {
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         filters.perPolicy(Stage.DECOMPRESS, CodingPolicy.Decompress.class, DecompressFilter::new);
         filters.perPolicy(Stage.COMPRESS, CodingPolicy.Compress.class, CompressFilter::new);
+        filters.target((route, action) -> action instanceof Route.Action.Respond fixed
+                ? gateway.policies(route.policies(), CodingPolicy.Compress.class).stream()
+                        .findFirst()
+                        .flatMap(policy -> CompressFilter.FixedResponseFilter.of(policy, fixed))
+                : Optional.empty());
     }
 }

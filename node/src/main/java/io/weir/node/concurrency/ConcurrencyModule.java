@@ -29,6 +29,7 @@ public final class ConcurrencyModule implements NodeModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        filters.admission(upstream -> ConcurrencyFilter.of(upstream, gateway.service(ConcurrencyLimits.class)));
         Map<String, Filter> shared = new HashMap<>();
         filters.withRoute(
                 Stage.RATE_LIMIT,

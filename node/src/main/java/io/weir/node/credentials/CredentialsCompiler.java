@@ -24,8 +24,8 @@ public final class CredentialsCompiler {
     private CredentialsCompiler() {}
 
     /** @throws StagingException if a secret is missing or unusable; it never has the content */
-    public static @Nullable UpstreamCredentials compile(Upstream upstream, Secrets secrets, NodeServices services) {
-        BackendCredentials model = upstream.credentials().orElse(null);
+    static UpstreamCredentials compile(Upstream upstream, Secrets secrets, NodeServices services) {
+        BackendCredentials model = upstream.credentials().orElseThrow();
         try {
             if (model instanceof BackendCredentials.Fixed fixed) {
                 return new FixedHeader(
@@ -33,10 +33,8 @@ public final class CredentialsCompiler {
             } else if (model instanceof BackendCredentials.OAuth2 oauth2) {
                 TokenClient client = new TokenClient(oauth2, secrets, services.get(HttpCalls.class));
                 return new BearerToken(services.get(SharedTokens.class).of(oauth2), client);
-            } else if (model instanceof BackendCredentials.Aws aws) {
-                return new AwsSigner(aws, secrets);
             }
-            return null;
+            return new AwsSigner((BackendCredentials.Aws) model, secrets);
         } catch (IOException | StagingException e) {
             throw new StagingException("upstream " + upstream.name() + ": credentials: " + e.getMessage());
         }

@@ -20,7 +20,6 @@ import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Release;
 import io.weir.node.internals.pekko.PekkoInternals;
 import io.weir.node.internals.pekko.PrivateActors;
-import io.weir.node.plugins.Plugins;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
@@ -109,11 +108,11 @@ public final class Membership {
 
     /** @param durable the age of the data on this node's disk */
     public static Membership start(NodeSettings settings, DurableDataAge durable) {
-        return start(settings, durable, Optional.empty());
+        return start(settings, durable, List.of(), Optional.empty());
     }
 
     /** @param scope of a node that may have had other actor systems, which must have {@link #awaitEnd ended} */
-    public static Membership start(NodeSettings settings, DurableDataAge durable, Optional<NodeScope> scope) {
+    public static Membership start(NodeSettings settings, DurableDataAge durable, List<String> pluginRoles, Optional<NodeScope> scope) {
         PekkoInternals.check();
         KnownCores known = KnownCores.read(settings.dataDir());
         Config plain = Notifications.bounded(
@@ -125,7 +124,7 @@ public final class Membership {
                 .orElse(ConfigFactory.empty())
                 .withFallback(plain);
         Downing downing = new Downing(pekko);
-        ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pekko)), scope);
+        ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pluginRoles, pekko)), scope);
 
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
             LOG.warn(
@@ -175,12 +174,12 @@ public final class Membership {
         }
     }
 
-    private static Config withOwn(NodeSettings settings, DurableDataAge durable, Config pekko) {
+    private static Config withOwn(NodeSettings settings, DurableDataAge durable, List<String> ofPlugins, Config pekko) {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(Members.ZONE_ROLE + settings.zone());
         roles.addAll(Release.ownRoles());
-        roles.addAll(Plugins.roles());
+        roles.addAll(ofPlugins);
         if (settings.kubernetes().isPresent()) {
             roles.add(Members.KUBERNETES_ROLE);
         }

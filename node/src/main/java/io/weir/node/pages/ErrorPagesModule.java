@@ -4,7 +4,6 @@ import io.weir.config.model.Policy;
 import io.weir.config.parse.ErrorPolicyReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.state.CoreModule;
-import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import java.util.List;
 import java.util.Optional;
@@ -18,15 +17,17 @@ public final class ErrorPagesModule implements CoreModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        ErrorPages pages = gateway.service(ErrorPages.class);
+        ErrorPages pages = new ErrorPages(gateway);
         filters.perPolicy(Stage.ERROR_PAGES, Policy.Errors.class, pages::of);
-        Optional<Filter> ofListeners = Optional.ofNullable(pages.ofListeners());
-        if (ofListeners.isPresent()) {
+        filters.beforeRejections(Policy.Errors.class, pages::of);
+        ErrorPagesFilter ofListeners = pages.ofListeners();
+        if (ofListeners != null) {
+            filters.listenerPages(ofListeners);
             filters.optional(
                     Stage.ERROR_PAGES,
                     route -> gateway.policies(route.policies(), Policy.Errors.class)
                                     .isEmpty()
-                            ? ofListeners
+                            ? Optional.of(ofListeners)
                             : Optional.empty());
         }
     }

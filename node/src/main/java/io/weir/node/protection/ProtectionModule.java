@@ -4,12 +4,12 @@ import io.weir.config.model.AddressPolicy;
 import io.weir.config.parse.AddressPolicyReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.policy.api.PolicyModule;
+import io.weir.node.state.CoreModule;
 import io.weir.policy.api.Stage;
 import java.util.List;
 
 /** The policies that check a request without regard to its caller. */
-public final class ProtectionModule implements PolicyModule {
+public final class ProtectionModule implements CoreModule {
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(
@@ -41,9 +41,10 @@ public final class ProtectionModule implements PolicyModule {
     }
 
     @Override
-    public void addFilters(Filters filters, Gateway gateway) {
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);
+        filters.responseEdits(HttpsPolicy.Hsts.class, policy -> HstsFilter.REMOVE_UPSTREAM_HSTS);
         filters.perPolicy(Stage.PROTECT, AddressPolicy.class, policy -> new AddressFilter(policy, gateway.files()));
         filters.perPolicy(Stage.PROTECT, RequestLimits.class, RequestLimitsFilter::new);
     }

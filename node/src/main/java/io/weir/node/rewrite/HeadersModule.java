@@ -72,7 +72,7 @@ public final class HeadersModule implements CoreModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        filters.none(Policy.Headers.class);
+        filters.serves(Policy.Headers.class);
         filters.perPolicy(Stage.CORS, AddHeadersPolicy.class, AddHeadersFilter::new);
         filters.perPolicy(Stage.REWRITE, RewritePolicy.class, RewriteFilter::new);
         filters.anyRoute(Stage.REWRITE, RewriteFilter::locations);

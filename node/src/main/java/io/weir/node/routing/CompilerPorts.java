@@ -1,6 +1,5 @@
 package io.weir.node.routing;
 
-import io.weir.node.auth.AuthPorts;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -25,8 +24,7 @@ public record CompilerPorts(
         Secrets secrets,
         ConfigFiles files,
         Executor workers,
-        NodeServices services)
-        implements AuthPorts {
+        NodeServices services) {
     public <T> CompilerPorts with(Class<T> type, T service) {
         return new CompilerPorts(
                 statuses, resolver, certificates, backendTls, secrets, files, workers, services.with(type, service));

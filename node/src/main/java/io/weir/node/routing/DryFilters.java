@@ -1,11 +1,7 @@
 package io.weir.node.routing;
 
-import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.PolicyKind;
-import io.weir.config.parse.Suggestion;
-import io.weir.node.auth.AuthenticateFilter;
-import io.weir.node.sessions.StickyFilter;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.LimitQuery;
@@ -24,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** Runs the filters of one request without their effects, and notes what each policy does. Confined to the request's loop. */
 public final class DryFilters {
     private final RouteInspector inspector;
-    private final GatewayConfig document;
     private final String consumer;
     private final Optional<LimitQuery> limits;
     private final List<Entry> entries = new ArrayList<>();
@@ -47,6 +42,11 @@ public final class DryFilters {
         }
 
         @Override
+        public String consumer() {
+            return consumer;
+        }
+
+        @Override
         public void note(String words) {
             note = words;
         }
@@ -63,7 +63,6 @@ public final class DryFilters {
      */
     public DryFilters(Snapshot snapshot, String consumer, Optional<LimitQuery> limits) {
         this.inspector = RouteInspector.of(snapshot);
-        this.document = snapshot.document();
         this.consumer = consumer;
         this.limits = limits;
     }
@@ -89,26 +88,9 @@ public final class DryFilters {
     private Filter.Outcome run(Filter filter, Entry entry, FilterContext exchange) {
         CoreContext.of(exchange).attach(entry);
         limits.ifPresent(CoreContext.of(exchange)::attach);
-        if (filter instanceof AuthenticateFilter authenticate && !consumer.isEmpty()) {
-            entry.note = "assumed to be " + consumer + (limits.isPresent() ? unlessConfigured() : "")
-                    + (inspector.consumers.hasOnlyInvalidKeys(consumer)
-                            ? ", but none of its API keys is valid now"
-                            : "");
-            return authenticate.assume(exchange, inspector.consumers.assumed(consumer));
-        }
-
-        boolean stateful = filter instanceof StickyFilter
-                || entry.policy.filter(policy -> kind(policy).equals("cache")).isPresent();
+        // The cache sees only policy-api, which does not tell a replay from another explanation.
+        boolean stateful = entry.policy.filter(policy -> kind(policy).equals("cache")).isPresent();
         return stateful && limits.isEmpty() ? Filter.Outcome.CONTINUE : filter.explain(exchange, entry::note);
-    }
-
-    /** Tokens can name any consumer, so this is no error. */
-    private String unlessConfigured() {
-        List<String> names =
-                document.consumers().stream().map(one -> one.name()).toList();
-        return inspector.consumers.find(consumer) != null
-                ? ""
-                : ", but no such consumer is configured" + Suggestion.didYouMean(consumer, names);
     }
 
     private static String kind(Policy policy) {

@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HeaderEditMerger;
@@ -9,30 +10,19 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
-import io.weir.node.auth.AuthFilters;
-import io.weir.node.auth.AuthenticationState;
-import io.weir.node.browser.CorsFilter;
-import io.weir.node.browser.SecurityHeaderEdits;
-import io.weir.node.browser.decide.BrowserPolicy;
-import io.weir.node.compression.CodingPolicy;
-import io.weir.node.compression.CompressFilter;
-import io.weir.node.compression.CompressFilter.FixedResponseFilter;
-import io.weir.node.files.FilesFilter;
+import io.weir.config.model.Upstream;
 import io.weir.node.pages.ErrorPages;
-import io.weir.node.pages.ErrorPagesFilter;
-import io.weir.node.protection.HstsFilter;
-import io.weir.node.protection.HttpsPolicy;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
-import io.weir.node.sessions.SessionService;
-import io.weir.node.sessions.StickyFilter;
+import io.weir.node.state.Callers;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.DenyFilter;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.Routing;
+import io.weir.node.state.Secrets;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.node.versions.AdaptedVersion;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ClusterState;
@@ -53,6 +43,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,42 +60,66 @@ final class FilterChain implements CoreModule.CoreGateway {
     private final FilterFactories factories = new FilterFactories();
     private final GatewayConfig document;
     private final CompilerPorts ports;
-    private final AuthFilters auth;
-    private final ErrorPages pages;
-    private final NodeServices services;
+    private final Map<Class<?>, Object> lasting;
     private final Set<String> opensAll;
+    private NodeServices services;
 
-    FilterChain(GatewayConfig document, CompilerPorts ports, AuthenticationState authentication) {
+    /** @param lasting the state of modules that outlives revisions */
+    FilterChain(GatewayConfig document, CompilerPorts ports, Map<Class<?>, Object> lasting) {
         this.document = document;
         this.ports = ports;
+        this.lasting = lasting;
         document.policies().forEach(policy -> policies.put(policy.name(), policy));
         opensAll = Set.copyOf(Guards.opens(policies.values()));
-        auth = new AuthFilters(this, ports, authentication);
-        pages = new ErrorPages(this);
-        services = ports.services().with(AuthFilters.class, auth).with(ErrorPages.class, pages);
-        addFiltersWithoutPolicy();
-        PolicyModule.all().forEach(module -> module.addFilters(factories, this));
-        document.policies().forEach(factories::require);
-    }
-
-    private void addFiltersWithoutPolicy() {
-        BoundedWork adaptWorkers = AdaptedVersion.workers(ports.workers());
+        services = ports.services().with(Callers.class, Callers.NONE);
         factories.anyRoute(
                 Stage.ENTITY_TAGS,
                 route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
-        factories.ofRoute(Stage.ADAPT, route -> route.adapted().map(version -> version.filter(adaptWorkers)));
-        factories.ofRoute(Stage.STICKY_SESSION, this::sticky);
+        PolicyModule.all().forEach(module -> module.addFilters(factories, this));
+        document.policies().forEach(policy -> factories.require(policy.getClass()));
     }
 
     /** Null if no listener has error pages. */
-    @Nullable
-    ErrorPagesFilter listenerPages() {
-        return pages.ofListeners();
+    Routing.@Nullable ErrorPages listenerPages() {
+        return factories.listenerPages;
+    }
+
+    UpstreamPlan plan(int id, Upstream upstream, EndpointTable endpoints) {
+        upstream.sticky()
+                .filter(Upstream.Sticky.Learned.class::isInstance)
+                .ifPresent(learned -> factories.require(Upstream.Sticky.Learned.class));
+        return new UpstreamPlan(
+                id,
+                upstream.name(),
+                upstream,
+                endpoints,
+                factories.admission.apply(upstream),
+                upstream.credentials().isPresent() ? factories.credentials.apply(upstream) : null);
     }
 
     @Override
-    public <T> T service(Class<T> type) {
-        return services.get(type);
+    public NodeServices services() {
+        return services;
+    }
+
+    @Override
+    public <T> void provide(Class<T> type, T service) {
+        services = services.with(type, service);
+    }
+
+    @Override
+    public <T> T lasting(Class<T> type, Supplier<T> create) {
+        return type.cast(lasting.computeIfAbsent(type, any -> create.get()));
+    }
+
+    @Override
+    public Secrets secrets() {
+        return ports.secrets();
+    }
+
+    @Override
+    public Executor workerPool() {
+        return ports.workers();
     }
 
     @Override
@@ -132,25 +149,30 @@ final class FilterChain implements CoreModule.CoreGateway {
 
     @Override
     public HeaderName[] identityHeaders() {
-        return auth.identityFields(List.of()).clone();
+        return identityHeaders(List.of());
     }
 
     @Override
     public HeaderName[] identityHeaders(RouteRules route) {
-        return auth.identityFields(route.policies().stream().map(Policy::name).toList())
-                .clone();
+        return identityHeaders(route.policies().stream().map(Policy::name).toList());
+    }
+
+    private HeaderName[] identityHeaders(List<String> names) {
+        return service(Callers.class).identityHeaders().apply(names).clone();
     }
 
     /** In the order of {@link Stage}. */
-    Filter[] filters(RouteDescription described, UpstreamPlan[] targets, Optional<AdaptedVersion> adapted) {
+    Filter[] filters(RouteDescription described, UpstreamPlan[] targets) {
+        if (described.version().filter(RouteDescription.Version::isAdapted).isPresent()) {
+            factories.require(Adaptation.class);
+        }
         RouteFilters route = new RouteFilters(
                 this,
                 described,
                 described.policyNames(),
                 described.backendPolicies().stream().map(Policy::name).toList(),
                 targets,
-                RouteRules.of(described),
-                adapted);
+                RouteRules.of(described));
         return chains.computeIfAbsent(factories.filters(route), same -> same.toArray(Filter[]::new));
     }
 
@@ -162,16 +184,7 @@ final class FilterChain implements CoreModule.CoreGateway {
     }
 
     RouteInspector inspector(List<RouteTable.RouteSpec> specs, List<RoutePlan> plans) {
-        return new RouteInspector(specs, plans, factories.owners, auth.consumers());
-    }
-
-    Optional<Filter> sticky(RouteFilters route) {
-        for (UpstreamPlan target : route.targets()) {
-            if (StickyFilter.serves(target)) {
-                return Optional.of(new StickyFilter(service(SessionService.class), route.targets(), route.key()));
-            }
-        }
-        return Optional.empty();
+        return new RouteInspector(specs, plans, factories.owners, service(Callers.class).configured());
     }
 
     /** Resolves policy names, skipping unknown ones. */
@@ -196,31 +209,27 @@ final class FilterChain implements CoreModule.CoreGateway {
 
     /** Rejects every request with the problem, readable by the origins that CORS allows. */
     Filter[] rejecting(List<String> names, Problem problem) {
-        List<Filter> filters = new ArrayList<>();
-        policies(names, BrowserPolicy.Cors.class).forEach(policy -> filters.add(new CorsFilter(policy)));
-        policies(names, Policy.Errors.class).forEach(policy -> filters.add(pages.of(policy)));
-        filters.add(new DenyFilter(problem));
-        return filters.toArray(Filter[]::new);
+        return Stream.concat(contributed(factories.beforeRejections, names), Stream.of(new DenyFilter(problem)))
+                .toArray(Filter[]::new);
     }
 
-    /** Appends the final filters of a route with a fixed response. */
-    Filter[] withFixedResponse(Filter[] filters, List<String> names, Action.Respond response) {
-        List<Filter> all = new ArrayList<>(List.of(filters));
-        policies(names, CodingPolicy.Compress.class).stream()
-                .findFirst()
-                .flatMap(policy -> FixedResponseFilter.of(policy, response))
-                .ifPresent(all::add);
-        return all.toArray(Filter[]::new);
+    /** Appends the filters that respond in place of the action, such as that of static files. */
+    Filter[] withTargets(Filter[] filters, Route route, Action action) {
+        if (route.files().isPresent()) {
+            factories.require(StaticFiles.class);
+        }
+        Filter[] all = filters;
+        for (BiFunction<Route, Action, Optional<Filter>> target : factories.targets) {
+            Optional<Filter> last = target.apply(route, action);
+            if (last.isPresent()) {
+                all = Stream.concat(Stream.of(all), last.stream()).toArray(Filter[]::new);
+            }
+        }
+        return all;
     }
 
-    /** Appends the filter of a route with files. */
-    Filter[] withFiles(Filter[] filters, List<String> names, StaticFiles folder, Action fallback) {
-        CompressFilter compress = policies(names, CodingPolicy.Compress.class).stream()
-                .findFirst()
-                .map(CompressFilter::new)
-                .orElse(null);
-        Filter last = new FilesFilter(files().path(folder.root()), folder, fallback, compress);
-        return Stream.concat(Stream.of(filters), Stream.of(last)).toArray(Filter[]::new);
+    private <T> Stream<T> contributed(List<FilterFactories.ByPolicy<?, T>> hooks, List<String> names) {
+        return hooks.stream().flatMap(hook -> hook.of(this, names));
     }
 
     /** Edits of the request: those of the policies, then {@code own}. */
@@ -244,10 +253,7 @@ final class FilterChain implements CoreModule.CoreGateway {
 
     private FieldEdits responseEdits(List<String> names, FieldEdits own) {
         List<FieldEdits> all = new ArrayList<>();
-        policies(names, HttpsPolicy.Hsts.class).forEach(policy -> all.add(HstsFilter.REMOVE_UPSTREAM_HSTS));
-        policies(names, BrowserPolicy.Cors.class).forEach(policy -> all.add(CorsFilter.REMOVE_UPSTREAM_CORS));
-        policies(names, BrowserPolicy.SecurityHeaders.class)
-                .forEach(policy -> all.add(new SecurityHeaderEdits(policy).edits()));
+        contributed(factories.responseEdits, names).forEach(all::add);
         policies(names).forEach(policy -> all.add(new FieldEdits(Map.of(), Map.of(), policy.removedResponseHeaders())));
         policies(names, Policy.Headers.class).forEach(policy -> all.add(policy.response()));
         all.add(own);
@@ -263,8 +269,7 @@ final class FilterChain implements CoreModule.CoreGateway {
 
     private Map<String, String> missingFields(List<String> names, FieldEdits edits) {
         Map<String, String> missing = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        policies(names, BrowserPolicy.SecurityHeaders.class)
-                .forEach(policy -> missing.putAll(new SecurityHeaderEdits(policy).missing()));
+        contributed(factories.defaultHeaders, names).forEach(missing::putAll);
         edits.set().keySet().forEach(missing::remove);
         edits.add().keySet().forEach(missing::remove);
         edits.remove().forEach(missing::remove);

@@ -1,9 +1,17 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.BackendCredentials;
+import io.weir.config.model.Concurrency;
+import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.Upstream;
+import io.weir.node.pages.ErrorPages;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.CoreModule.CoreRoute;
+import io.weir.node.state.Routing;
+import io.weir.node.state.UpstreamAdmission;
+import io.weir.node.state.UpstreamCredentials;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
@@ -21,8 +29,10 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The filter factories of one configuration, by {@link Stage}. */
+/** What the modules have registered for one configuration: filter factories by {@link Stage}, and the other hooks. */
 final class FilterFactories implements CoreModule.CoreFilters {
     private final Map<Stage, List<Factory>> stages = new EnumMap<>(Stage.class);
 
@@ -34,6 +44,30 @@ final class FilterFactories implements CoreModule.CoreFilters {
     private final Set<Class<?>> types = new HashSet<>();
 
     final List<BiFunction<Route.Match, List<String>, Optional<CoreModule.SideRoute>>> sideRoutes = new ArrayList<>();
+    final List<ByPolicy<?, FieldEdits>> responseEdits = new ArrayList<>();
+    final List<ByPolicy<?, Map<String, String>>> defaultHeaders = new ArrayList<>();
+    final List<ByPolicy<?, Filter>> beforeRejections = new ArrayList<>();
+    final List<BiFunction<Route, Route.Action, Optional<Filter>>> targets = new ArrayList<>();
+    Routing.@Nullable ErrorPages listenerPages;
+
+    Function<Upstream, UpstreamAdmission> admission = upstream -> {
+        if (upstream.limits().concurrency().isPresent()
+                || upstream.limits().endpointConcurrency().isPresent()) {
+            throw unserved(Concurrency.class);
+        }
+        return exchange -> Filter.Outcome.CONTINUE;
+    };
+
+    Function<Upstream, UpstreamCredentials> credentials = upstream -> {
+        throw unserved(BackendCredentials.class);
+    };
+
+    /** Something that a module makes for each policy of a type. */
+    record ByPolicy<P extends Policy, T>(Class<P> type, Function<P, T> make) {
+        Stream<T> of(FilterChain chain, List<String> names) {
+            return chain.policies(names, type).stream().map(make);
+        }
+    }
 
     @Override
     public <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory) {
@@ -67,8 +101,43 @@ final class FilterFactories implements CoreModule.CoreFilters {
     }
 
     @Override
-    public void none(Class<? extends Policy> type) {
+    public void serves(Class<?> type) {
         types.add(type);
+    }
+
+    @Override
+    public <P extends Policy> void responseEdits(Class<P> type, Function<P, FieldEdits> edits) {
+        responseEdits.add(new ByPolicy<>(type, edits));
+    }
+
+    @Override
+    public <P extends Policy> void defaultHeaders(Class<P> type, Function<P, Map<String, String>> headers) {
+        defaultHeaders.add(new ByPolicy<>(type, headers));
+    }
+
+    @Override
+    public <P extends Policy> void beforeRejections(Class<P> type, Function<P, Filter> factory) {
+        beforeRejections.add(new ByPolicy<>(type, factory));
+    }
+
+    @Override
+    public void target(BiFunction<Route, Route.Action, Optional<Filter>> factory) {
+        targets.add(factory);
+    }
+
+    @Override
+    public void listenerPages(Routing.ErrorPages pages) {
+        listenerPages = pages;
+    }
+
+    @Override
+    public void admission(Function<Upstream, UpstreamAdmission> factory) {
+        admission = factory;
+    }
+
+    @Override
+    public void credentials(Function<Upstream, UpstreamCredentials> factory) {
+        credentials = factory;
     }
 
     @Override
@@ -95,7 +164,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
                 });
     }
 
-    void ofRoute(Stage stage, Function<RouteFilters, Optional<Filter>> factory) {
+    private void ofRoute(Stage stage, Function<RouteFilters, Optional<Filter>> factory) {
         add(stage, route -> true, (route, filters) -> factory.apply(route).ifPresent(filters::add));
     }
 
@@ -103,11 +172,15 @@ final class FilterFactories implements CoreModule.CoreFilters {
         stages.computeIfAbsent(stage, any -> new ArrayList<>()).add(new Factory(applies, factory));
     }
 
-    /** A policy without a filter would let requests pass. */
-    void require(Policy policy) {
-        if (!types.contains(policy.getClass())) {
-            throw new IllegalStateException("no filter is registered for " + policy.getClass());
+    /** What no module serves would be ignored, and a policy without a filter would let requests pass. */
+    void require(Class<?> type) {
+        if (!types.contains(type)) {
+            throw unserved(type);
         }
+    }
+
+    private static IllegalStateException unserved(Class<?> type) {
+        return new IllegalStateException("no module serves " + type);
     }
 
     List<Filter> filters(RouteFilters route) {

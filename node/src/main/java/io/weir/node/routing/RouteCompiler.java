@@ -14,10 +14,8 @@ import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
-import io.weir.node.auth.AuthenticationState;
 import io.weir.node.auth.token.Sessions;
-import io.weir.node.browser.CorsFilter;
-import io.weir.node.pages.ErrorPagesFilter;
+import io.weir.node.pages.ErrorPages;
 import io.weir.node.routing.decide.GuardedRoute;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.PathGuards;
@@ -34,8 +32,6 @@ import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.Preflight;
-import io.weir.node.versions.AdaptedVersion;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -73,7 +69,6 @@ final class RouteCompiler {
     private final boolean hasPortal;
     private final Map<String, UpstreamPlan> upstreams;
     private final FilterChain chain;
-    private final ConfigFiles files;
     private final SecretHeaderReader secrets;
     private final HeapGuard guard = HeapGuard.start();
     private final RouteDescription.Describer describer;
@@ -98,19 +93,14 @@ final class RouteCompiler {
     /** A cache key: most routes share one of a few combinations. */
     private record Guarding(List<String> policies, Action action, List<String> chosen) {}
 
-    RouteCompiler(
-            GatewayConfig document,
-            Map<String, UpstreamPlan> upstreams,
-            CompilerPorts ports,
-            AuthenticationState authentication) {
+    RouteCompiler(GatewayConfig document, Map<String, UpstreamPlan> upstreams, FilterChain chain) {
         this.document = document;
         hasPortal = document.hasPortal();
 
         this.upstreams = upstreams;
-        this.files = ports.files();
         this.describer = new RouteDescription.Describer(document.policies());
-        this.secrets = new SecretHeaderReader(ports.secrets());
-        this.chain = new FilterChain(document, ports, authentication);
+        this.secrets = new SecretHeaderReader(chain.secrets());
+        this.chain = chain;
     }
 
     /** @param previous its lookup tables are reused if their inputs are the same */
@@ -297,17 +287,12 @@ final class RouteCompiler {
         WeightedTargets targets = targets(route.action());
         FieldEdits response = chain.response(route.policies(), route.response());
         Action action = typed(route.action(), response);
-        Filter[] filters = chain.filters(describer.of(route), targets.upstreams(), Optional.empty());
-        if (route.files().isPresent()) {
-            filters = chain.withFiles(filters, route.policies(), route.files().get(), action);
-        }
+        Filter[] filters = chain.filters(describer.of(route), targets.upstreams());
         plans.add(new RoutePlan(
                 plans.size(),
                 route.name(),
                 route.match().path(),
-                action instanceof Action.Respond fixed
-                        ? chain.withFixedResponse(filters, route.policies(), fixed)
-                        : filters,
+                chain.withTargets(filters, route, action),
                 action,
                 targets,
                 route.rewrite(),
@@ -375,15 +360,13 @@ final class RouteCompiler {
         WeightedTargets targets = targets(version.to());
         FieldEdits request = chain.request(policies, version.request());
         FieldEdits response = chain.response(policies, version.response());
-        Optional<AdaptedVersion> adapted = Optional.empty();
         if (versions.isAdapted()) {
             // Backends see the last version of the chain, so its edits apply too.
             Api.Version end = versions.backend();
-            adapted = Optional.of(AdaptedVersion.of(api, version, files));
             request = HeaderEditMerger.merge(List.of(request, chain.request(end.policies(), end.request())));
             response = HeaderEditMerger.merge(List.of(chain.responseOfOther(end.policies(), end.response()), response));
         }
-        Filter[] filters = chain.filters(described, targets.upstreams(), adapted);
+        Filter[] filters = chain.filters(described, targets.upstreams());
         return new RoutePlan(
                 plans.size(),
                 described.name(),
@@ -391,7 +374,7 @@ final class RouteCompiler {
                 named(api, version, filters),
                 version.to(),
                 targets,
-                adapted.isEmpty() ? version.rewrite() : Optional.empty(),
+                versions.isAdapted() ? Optional.empty() : version.rewrite(),
                 request,
                 response,
                 missing(api, policies, response),
@@ -501,7 +484,7 @@ final class RouteCompiler {
         private final @Nullable SplitPlan @Nullable [] splits;
 
         private final RoutePlan ambiguousPath;
-        private final @Nullable ErrorPagesFilter listenerPages;
+        private final Routing.@Nullable ErrorPages listenerPages;
 
         private CompiledRouting(
                 Lookup lookup,
@@ -509,7 +492,7 @@ final class RouteCompiler {
                 List<RoutePlan> plans,
                 Map<Integer, SplitPlan> splits,
                 RoutePlan ambiguousPath,
-                @Nullable ErrorPagesFilter listenerPages,
+                Routing.@Nullable ErrorPages listenerPages,
                 RouteInspector inspector,
                 List<HeaderName> headers) {
             this.inspector = inspector;
@@ -545,7 +528,7 @@ final class RouteCompiler {
 
         @Override
         public boolean isRevoked(Identity.CredentialLifetime credential) {
-            return credential.isRevoked(inspector.consumers::findConfigured);
+            return credential.isRevoked(inspector.consumers);
         }
 
         @Override
@@ -611,7 +594,7 @@ final class RouteCompiler {
             Preflight preflight = Preflight.of(head);
             RoutePlan plan = preflight == null ? null : find(preflight, match);
             boolean responses =
-                    plan != null && Arrays.stream(plan.filters()).anyMatch(filter -> filter instanceof CorsFilter);
+                    plan != null && Arrays.stream(plan.filters()).anyMatch(filter -> filter instanceof Routing.Preflights);
             return responses ? plan : null;
         }
     }

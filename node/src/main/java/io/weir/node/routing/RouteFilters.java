@@ -3,12 +3,10 @@ package io.weir.node.routing;
 import io.weir.config.model.RouteDescription;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.node.versions.AdaptedVersion;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +14,6 @@ import java.util.stream.Stream;
  *
  * @param policies the names of its own
  * @param behind the names of those of the backend's version
- * @param adapted present if the version is adapted from another
  */
 record RouteFilters(
         FilterChain chain,
@@ -24,8 +21,7 @@ record RouteFilters(
         List<String> policies,
         List<String> behind,
         UpstreamPlan[] targets,
-        RouteRules rules,
-        Optional<AdaptedVersion> adapted)
+        RouteRules rules)
         implements CoreModule.CoreRoute {
 
     @Override

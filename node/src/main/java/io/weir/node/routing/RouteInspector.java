@@ -1,11 +1,11 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match;
 import io.weir.config.parse.ConfigText;
-import io.weir.node.auth.ConsumerIndex;
 import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.node.state.RoutePlan;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +40,13 @@ public final class RouteInspector {
     private final List<RouteSpec> specs;
     private final List<RoutePlan> plans;
     private final IdentityHashMap<Filter, Policy> owners;
-    final ConsumerIndex consumers;
+    final Function<String, Optional<Consumer>> consumers;
 
     RouteInspector(
             List<RouteSpec> specs,
             List<RoutePlan> plans,
             IdentityHashMap<Filter, Policy> owners,
-            ConsumerIndex consumers) {
+            Function<String, Optional<Consumer>> consumers) {
         this.specs = specs;
         this.plans = plans;
         this.owners = owners;

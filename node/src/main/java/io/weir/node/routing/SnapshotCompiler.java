@@ -5,10 +5,6 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
 import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
-import io.weir.node.auth.AuthenticationState;
-import io.weir.node.concurrency.ConcurrencyFilter;
-import io.weir.node.concurrency.ConcurrencyLimits;
-import io.weir.node.credentials.CredentialsCompiler;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HostResolver;
 import io.weir.node.state.RoutePlan.WeightedTargets;
@@ -22,11 +18,12 @@ import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Compiles a valid configuration into a snapshot. May block on DNS, so must not run on an event loop. Thread-safe. */
 public final class SnapshotCompiler {
     private final CompilerPorts ports;
-    private final AuthenticationState authentication;
+    private final Map<Class<?>, Object> ofModules = new ConcurrentHashMap<>();
 
     /** Weak, so that a discarded revision takes no memory. */
     private volatile WeakReference<RouteCompiler.CompiledRouting> previous = new WeakReference<>(null);
@@ -36,7 +33,6 @@ public final class SnapshotCompiler {
 
     public SnapshotCompiler(CompilerPorts ports) {
         this.ports = ports;
-        authentication = new AuthenticationState(ports);
     }
 
     /**
@@ -53,9 +49,10 @@ public final class SnapshotCompiler {
     }
 
     private Snapshot compiled(long revision, String documentHash, GatewayConfig document) {
-        Map<String, UpstreamPlan> upstreams = upstreams(document);
+        FilterChain chain = new FilterChain(document, ports, ofModules);
+        Map<String, UpstreamPlan> upstreams = upstreams(document, chain);
         RouteCompiler.CompiledRouting routing =
-                new RouteCompiler(document, upstreams, ports, authentication).compile(previous.get());
+                new RouteCompiler(document, upstreams, chain).compile(previous.get());
         previous = new WeakReference<>(routing);
         return new Snapshot(
                 revision, documentHash, document, document.listeners(), routing, upstreams, tcp(document, upstreams));
@@ -77,7 +74,7 @@ public final class SnapshotCompiler {
                 tcp.to().isEmpty() ? null : WeightedTargets.of(tcp.to(), upstreams, null));
     }
 
-    private Map<String, UpstreamPlan> upstreams(GatewayConfig document) {
+    private Map<String, UpstreamPlan> upstreams(GatewayConfig document, FilterChain chain) {
         ports.resolver().prefetch(document.dnsNames());
         Map<String, UpstreamPlan> plans = new LinkedHashMap<>();
         Map<String, EndpointTable> next = new HashMap<>();
@@ -85,15 +82,7 @@ public final class SnapshotCompiler {
             EndpointTable known = tables.get(upstream.name());
             EndpointTable table = known != null && known.isFor(upstream) ? known : new EndpointTable(upstream, ports);
             next.put(upstream.name(), table);
-            plans.put(
-                    upstream.name(),
-                    new UpstreamPlan(
-                            plans.size(),
-                            upstream.name(),
-                            upstream,
-                            table,
-                            ConcurrencyFilter.of(upstream, ports.services().get(ConcurrencyLimits.class)),
-                            CredentialsCompiler.compile(upstream, ports.secrets(), ports.services())));
+            plans.put(upstream.name(), chain.plan(plans.size(), upstream, table));
         }
         tables = next;
         return plans;

@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.DryRun;
 import io.weir.node.state.Eligibility;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.KeyReader;
@@ -149,6 +150,9 @@ public final class StickyFilter implements Filter {
 
     @Override
     public Outcome explain(FilterContext context, Consumer<String> note) {
+        if (DryRun.isReplay(context)) {
+            return Outcome.CONTINUE;
+        }
         CoreContext exchange = CoreContext.of(context);
         hasCachedSession(exchange);
         String key = sessionKey(exchange, exchange.upstream());

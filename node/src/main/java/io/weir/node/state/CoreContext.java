@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The context with the parts that only the node's own filters and the balancer use. */
 public interface CoreContext extends FilterContext {
+    /** How long a WebSocket may be idle, unless {@link #limitTunnel} is called. */
+    Duration TUNNEL_IDLE = Duration.ofMinutes(5);
+
     /** Every context that the data plane passes to a filter is one. */
     static CoreContext of(FilterContext exchange) {
         return (CoreContext) exchange;

@@ -1,9 +1,12 @@
 package io.weir.node.state;
 
+import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Upstream;
+import io.weir.config.parse.PolicyKind;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.Stage;
@@ -11,15 +14,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A policy module that needs more of the node than plugins get. */
 public interface CoreModule extends PolicyModule {
     /** What a factory returns if this route needs no filter from it. */
     Filter NO_FILTER = exchange -> Filter.Outcome.CONTINUE;
 
-    void addCoreFilters(CoreFilters filters, CoreGateway gateway);
+    @Override
+    default List<PolicyKind<?>> kinds() {
+        return List.of();
+    }
+
+    /** As {@link #addFilters}. */
+    default void addCoreFilters(CoreFilters filters, CoreGateway gateway) {}
 
     @Override
     default void addFilters(Filters filters, Gateway gateway) {
@@ -27,7 +38,23 @@ public interface CoreModule extends PolicyModule {
     }
 
     interface CoreGateway extends Gateway {
-        <T> T service(Class<T> type);
+        /** Those of the node, and what modules before this one have provided for the revision. */
+        NodeServices services();
+
+        default <T> T service(Class<T> type) {
+            return services().get(type);
+        }
+
+        /** Makes something of this revision known to the modules after this one. */
+        <T> void provide(Class<T> type, T service);
+
+        /** State that outlives revisions. Only the first one creates it. */
+        <T> T lasting(Class<T> type, Supplier<T> create);
+
+        Secrets secrets();
+
+        /** The threads behind {@link #workers}. */
+        Executor workerPool();
 
         /** The policies with these names that have the type. */
         <P extends Policy> List<P> policies(List<String> names, Class<P> type);
@@ -46,8 +73,32 @@ public interface CoreModule extends PolicyModule {
         /** As {@link #anyRoute}. */
         void optional(Stage stage, Function<CoreRoute, Optional<Filter>> factory);
 
-        /** Declares that such policies need no filter, because they are merged into the header edits of a route. */
-        void none(Class<? extends Policy> type);
+        /**
+         * Declares that the module serves such parts of a configuration: policies without a filter, or a record such as {@code
+         * StaticFiles}. A configuration cannot use what no module serves.
+         */
+        void serves(Class<?> type);
+
+        /** Edits of responses. They come before those of {@code headers} policies and of the route. */
+        <P extends Policy> void responseEdits(Class<P> type, Function<P, FieldEdits> edits);
+
+        /** Headers for responses that lack them, unless an edit names them. */
+        <P extends Policy> void defaultHeaders(Class<P> type, Function<P, Map<String, String>> headers);
+
+        /** Filters of routes that reject every request, such as that for unknown versions of an API. */
+        <P extends Policy> void beforeRejections(Class<P> type, Function<P, Filter> factory);
+
+        /** A filter after all stages, which responds in place of the route's action. It gets that with its final content type. */
+        void target(BiFunction<Route, Route.Action, Optional<Filter>> factory);
+
+        /** The pages for requests without a route, and for routes without pages of their own. */
+        void listenerPages(Routing.ErrorPages pages);
+
+        /** Asked for every upstream. Only one module may call it. */
+        void admission(Function<Upstream, UpstreamAdmission> factory);
+
+        /** Asked for every upstream that has credentials. Only one module may call it. */
+        void credentials(Function<Upstream, UpstreamCredentials> factory);
 
         /** Asked for every route and version of an API, with its conditions and the names of its policies. */
         void besideRoutes(BiFunction<Route.Match, List<String>, Optional<SideRoute>> factory);

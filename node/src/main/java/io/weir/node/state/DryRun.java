@@ -22,6 +22,9 @@ public interface DryRun {
 
     boolean isReplay();
 
+    /** The consumer that is taken as authenticated; empty if there is none. */
+    String consumer();
+
     /** Takes a few words on what the calling filter does. */
     void note(String words);
 

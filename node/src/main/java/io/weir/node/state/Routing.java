@@ -66,5 +66,8 @@ public interface Routing {
         ErrorPage page(FilterContext exchange, boolean parsed, Problem problem);
     }
 
+    /** A filter that responds to CORS preflights. They then get the route of the request that they announce. */
+    interface Preflights extends Filter {}
+
     record ErrorPage(String type, byte[] body) {}
 }

@@ -1,6 +1,7 @@
 package io.weir.node.websocket;
 
 import io.weir.config.model.Policy;
+import io.weir.node.state.CoreContext;
 import java.time.Duration;
 
 /**
@@ -12,7 +13,7 @@ import java.time.Duration;
  */
 public record WebSocketPolicy(String name, boolean allowed, Duration idle, Duration lifetime) implements Policy {
     /** The default idle timeout. */
-    public static final Duration IDLE = Duration.ofMinutes(5);
+    public static final Duration IDLE = CoreContext.TUNNEL_IDLE;
 
     /** Rejects all upgrades. */
     public static WebSocketPolicy none(String name) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.config.formation.NodeSettings.AdminOidc;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.auth.token.OidcAdminRoles;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.Sealer;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.TestKey;
@@ -68,7 +68,7 @@ class IssuedTokensTest {
                 },
                 Sealer.UNAVAILABLE,
                 workers,
-                FakePorts.NO_ENDS);
+                AuthFakes.NO_ENDS);
     }
 
     private Map<String, Object> claims(Object roles) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.model.Alert;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestErrors;

@@ -13,9 +13,9 @@ import io.weir.cli.EnvironmentText;
 import io.weir.importers.Conversion;
 import io.weir.importers.Conversion.Format;
 import io.weir.importers.ImportOptions;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
@@ -77,7 +77,7 @@ class ImportCredentialsTest {
 
     private static TestGateway start(String yaml) {
         return TestGateway.start(
-                FakePorts.asking(
+                AuthFakes.asking(
                         new OutboundCalls(),
                         ref -> secret(ref.toString()).getBytes(UTF_8),
                         Revocations.NONE,

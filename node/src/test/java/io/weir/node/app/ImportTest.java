@@ -9,6 +9,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.importers.Conversion;
 import io.weir.importers.Conversion.Format;
 import io.weir.importers.ImportOptions;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
@@ -106,7 +107,7 @@ class ImportTest {
                     .get(0)
                     .name();
             try (TestGateway gateway = TestGateway.start(
-                    FakePorts.asking(
+                    AuthFakes.asking(
                             new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), Runnable::run),
                     yaml.replaceFirst("[0-9.]+:80[08]0", "127.0.0.1:0"))) {
                 List<String> expected = source(format, suffix)
@@ -195,7 +196,7 @@ class ImportTest {
                                             .toString())
                             .replace("BACKEND", backend.address()));
             try (TestGateway gateway = TestGateway.start(
-                            FakePorts.asking(
+                            AuthFakes.asking(
                                     new OutboundCalls(),
                                     FakePorts.NO_SECRETS,
                                     new SwitchedRevocations(),

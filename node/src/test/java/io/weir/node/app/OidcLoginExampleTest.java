@@ -2,9 +2,9 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.ExampleBackend;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBrowser;
 import io.weir.node.testkit.TestGateway;
@@ -25,7 +25,7 @@ class OidcLoginExampleTest {
 
     private TestGateway gateway(ExampleBackend backend) throws IOException {
         return TestGateway.start(
-                FakePorts.asking(
+                AuthFakes.asking(
                         new OutboundCalls(),
                         ref -> "example-secret".getBytes(StandardCharsets.UTF_8),
                         revocations,

@@ -54,8 +54,8 @@ final class AuthenticateFilterTest {
                             new Credential.ApiKey(Credential.Place.QUERY, "api-key", Optional.empty()),
                             new Credential.ApiKey(Credential.Place.HEADER, "X-Old-Key", Optional.empty()))),
             CONSUMERS,
-            PORTS,
-            new AuthenticationState(PORTS));
+            AuthFakes.ports(PORTS),
+            new AuthenticationState(AuthFakes.ports(PORTS)));
 
     @ParameterizedTest(name = "{0} {1}: {2}, as {3}")
     @CsvSource(

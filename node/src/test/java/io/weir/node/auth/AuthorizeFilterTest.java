@@ -40,8 +40,8 @@ final class AuthorizeFilterTest {
                                 new Credential.ApiKey(Credential.Place.HEADER, "X-Api-Key", Optional.empty()),
                                 new Credential.Anonymous(Optional.empty()))),
                 new ConsumerIndex(List.of(), Revocations.NONE),
-                ports,
-                new AuthenticationState(ports));
+                AuthFakes.ports(ports),
+                new AuthenticationState(AuthFakes.ports(ports)));
         return new AuthorizeFilter(AccessCondition.of(rule), Optional.of(authenticate), new HeaderName[0]);
     }
 

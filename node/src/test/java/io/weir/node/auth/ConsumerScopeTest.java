@@ -27,7 +27,7 @@ class ConsumerScopeTest {
                 200, Map.of("x-user", List.of(call.fields().getOrDefault("Authorization", ""))), new byte[0]));
         try (TestBackend backend = TestBackend.saying("app");
                 TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(server, FakePorts.NO_SECRETS, Revocations.NONE, Runnable::run),
+                        AuthFakes.asking(server, FakePorts.NO_SECRETS, Revocations.NONE, Runnable::run),
                         Documents.to(backend)
                                 .route("policies: [login]")
                                 .more(

@@ -80,12 +80,12 @@ final class FailedLoginLimiterTest {
     @Test
     void policiesShareTheirFailuresUnlessTheyAreOfIndependentTeams() {
         CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE);
-        AuthenticationState state = new AuthenticationState(ports);
+        AuthenticationState state = new AuthenticationState(AuthFakes.ports(ports));
         Requirement basic = Requirement.anyOf(new Credential.Basic("weir", Optional.empty()));
         BiFunction<String, Boolean, AuthenticateFilter> policy = (name, strips) -> AuthenticateFilter.of(
                 new Policy.Authenticate(name, basic, false, Map.of(), Optional.of(TERMS), strips),
                 new ConsumerIndex(DECLARED, Revocations.NONE),
-                ports,
+                AuthFakes.ports(ports),
                 state);
         AuthenticateFilter one = policy.apply("one", true);
         AuthenticateFilter teamA = policy.apply("team-a", false);
@@ -104,7 +104,7 @@ final class FailedLoginLimiterTest {
     @Test
     void theFailuresOfARemovedPolicyTakeNoMemory() {
         AuthenticationState state =
-                new AuthenticationState(FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE));
+                new AuthenticationState(AuthFakes.ports(FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE)));
         Requirement basic = Requirement.anyOf(new Credential.Basic("weir", Optional.empty()));
         Policy.Authenticate policy = new Policy.Authenticate("team", basic, false, Map.of(), Optional.of(TERMS), false);
         Reference<FailedLoginLimiter> removed = new WeakReference<>(state.guesses(policy));
@@ -231,8 +231,8 @@ final class FailedLoginLimiterTest {
         return AuthenticateFilter.of(
                 new Policy.Authenticate("in", either, false, Map.of(), guessing, true),
                 new ConsumerIndex(DECLARED, Revocations.NONE),
-                ports,
-                new AuthenticationState(ports));
+                AuthFakes.ports(ports),
+                new AuthenticationState(AuthFakes.ports(ports)));
     }
 
     private static int basic(AuthenticateFilter filter, String name, String password) {

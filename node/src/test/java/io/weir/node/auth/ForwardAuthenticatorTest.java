@@ -39,7 +39,7 @@ final class ForwardAuthenticatorTest {
             }
             task.run();
         };
-        CompilerPorts ports = FakePorts.asking(
+        CompilerPorts ports = AuthFakes.asking(
                         call -> CompletableFuture.completedFuture(new HttpCalls.Reply(204, Map.of(), new byte[0])),
                         ref -> trust,
                         Revocations.NONE,
@@ -59,8 +59,8 @@ final class ForwardAuthenticatorTest {
                 true);
         AuthenticatorContext parts = new AuthenticatorContext(
                 new ConsumerIndex(List.of(), Revocations.NONE),
-                ports,
-                new AuthenticationState(ports),
+                AuthFakes.ports(ports),
+                new AuthenticationState(AuthFakes.ports(ports)),
                 new CredentialStripper(false),
                 FailedLoginLimiter.NOT_COUNTED);
         return new ForwardAuthenticator(policy, parts);

@@ -41,7 +41,7 @@ final class SignatureKeysTest {
     private final TestConsumers stored = new TestConsumers();
 
     private SignatureKeys keys(Consumer... consumers) {
-        CompilerPorts ports = FakePorts.asking(
+        CompilerPorts ports = AuthFakes.asking(
                         call -> CompletableFuture.failedFuture(new IOException("nobody")),
                         ref -> switch (ref.name()) {
                             case "ONE" -> ONE.material();
@@ -54,8 +54,8 @@ final class SignatureKeysTest {
                 .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         AuthenticatorContext parts = new AuthenticatorContext(
                 new ConsumerIndex(List.of(consumers), revocations, stored.stored),
-                ports,
-                new AuthenticationState(ports),
+                AuthFakes.ports(ports),
+                new AuthenticationState(AuthFakes.ports(ports)),
                 new CredentialStripper(false),
                 FailedLoginLimiter.NOT_COUNTED);
         return new SignatureKeys(parts, EnumSet.allOf(SignatureAlgorithm.class), "signature");

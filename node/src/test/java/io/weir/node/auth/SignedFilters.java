@@ -30,7 +30,7 @@ final class SignedFilters {
 
     /** Lets in whoever signs with {@link #SIGNER}, by a signature or by an HMAC. */
     static AuthenticateFilter of(Limiters limiters) {
-        CompilerPorts ports = FakePorts.asking(
+        CompilerPorts ports = AuthFakes.asking(
                         call -> CompletableFuture.failedFuture(new IOException("nobody")),
                         Signers::material,
                         Revocations.NONE,
@@ -59,6 +59,6 @@ final class SignedFilters {
                 Credential.Hmac.HEADERS, List.of(HMAC), Credential.Hmac.CLOCK_SKEW, Credential.Replay.ALLOW, 1000);
         Policy.Authenticate policy = Policy.Authenticate.of("in", Requirement.anyOf(signature, hmac));
         return AuthenticateFilter.of(
-                policy, new ConsumerIndex(List.of(acme), Revocations.NONE), ports, new AuthenticationState(ports));
+                policy, new ConsumerIndex(List.of(acme), Revocations.NONE), AuthFakes.ports(ports), new AuthenticationState(AuthFakes.ports(ports)));
     }
 }

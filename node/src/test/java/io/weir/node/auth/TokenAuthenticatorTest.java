@@ -59,7 +59,7 @@ class TokenAuthenticatorTest {
                     List.of()));
 
     private static TokenAuthenticator authenticator(ClaimMapping mapping) {
-        CompilerPorts ports = FakePorts.asking(
+        CompilerPorts ports = AuthFakes.asking(
                         call -> CompletableFuture.failedFuture(new IOException("nobody")),
                         KEYS,
                         Revocations.NONE,
@@ -80,8 +80,8 @@ class TokenAuthenticatorTest {
                 jwt,
                 new AuthenticatorContext(
                         new ConsumerIndex(CONSUMERS, Revocations.NONE),
-                        ports,
-                        new AuthenticationState(ports),
+                        AuthFakes.ports(ports),
+                        new AuthenticationState(AuthFakes.ports(ports)),
                         new CredentialStripper(false),
                         FailedLoginLimiter.NOT_COUNTED));
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.model.BackupSchedule;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireMessage;
 import java.io.IOException;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.change.SecretRecipients;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.dataplane.SecretHeadersTest;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.TestBackend;
@@ -65,7 +65,7 @@ final class BackendCredentialsTest {
             return CompletableFuture.completedStage(new HttpCalls.Reply(status, Map.of(), body));
         };
         return TestGateway.start(
-                ports -> FakePorts.asking(
+                ports -> AuthFakes.asking(
                                 provider,
                                 ref -> (secret + ref.name() + "\n").getBytes(StandardCharsets.UTF_8),
                                 Revocations.NONE,

@@ -2,9 +2,9 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
@@ -53,7 +53,7 @@ class BackChannelLogoutTest {
 
     private TestGateway gateway(TestBackend to) {
         return TestGateway.start(
-                FakePorts.asking(
+                AuthFakes.asking(
                         new OutboundCalls(),
                         ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                         revocations,

@@ -2,6 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
@@ -81,7 +82,7 @@ class CredentialsOnOtherRoutesTest {
                                         Hashes.sha256("secret")))
                 .toString();
         return TestGateway.start(
-                FakePorts.asking(
+                AuthFakes.asking(
                         new OutboundCalls(),
                         ref -> (ref.toString().contains("SHARED") ? "s".repeat(32) : TestIssuer.SECRET)
                                 .getBytes(StandardCharsets.UTF_8),
@@ -206,7 +207,7 @@ class CredentialsOnOtherRoutesTest {
                                 .formatted(issuer.issuer(), issuer.jwks(), Hashes.sha256("secret")))
                 .toString();
         try (TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), workers),
+                        AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), workers),
                         document);
                 WireClient client = gateway.client()) {
             String request = " HTTP/1.1\r\nHost: " + host + "\r\nReferer: " + sent + "\r\n\r\n";

@@ -2,10 +2,10 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
@@ -43,7 +43,7 @@ class DecidersOnTheWireTest {
 
     private TestGateway gateway(String credential) {
         return TestGateway.start(
-                FakePorts.asking(
+                AuthFakes.asking(
                         new OutboundCalls(),
                         ref -> (TestIssuer.SECRET + "\n").getBytes(StandardCharsets.UTF_8),
                         revocations,

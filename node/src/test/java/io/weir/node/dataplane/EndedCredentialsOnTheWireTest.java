@@ -2,6 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
@@ -46,7 +47,7 @@ final class EndedCredentialsOnTheWireTest {
 
     private TestGateway gateway(TestBackend backend, Instant expires) {
         return TestGateway.start(
-                FakePorts.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers),
+                AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers),
                 Documents.to(backend)
                         .route("policies: [in]")
                         .more(

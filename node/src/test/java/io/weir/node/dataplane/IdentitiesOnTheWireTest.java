@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.expression.Variables;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.SignatureProvider;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
@@ -79,7 +79,7 @@ class IdentitiesOnTheWireTest {
 
     private TestGateway gateway(String document) {
         return TestGateway.start(
-                FakePorts.asking(new OutboundCalls(), ref -> file, Revocations.NONE, workers), document);
+                AuthFakes.asking(new OutboundCalls(), ref -> file, Revocations.NONE, workers), document);
     }
 
     private String token(String issuer, String subject, String n) {

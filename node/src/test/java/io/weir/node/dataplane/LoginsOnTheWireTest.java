@@ -3,12 +3,12 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
@@ -64,7 +64,7 @@ class LoginsOnTheWireTest {
 
     private TestGateway gateway(String more) {
         return TestGateway.start(
-                FakePorts.asking(
+                AuthFakes.asking(
                         new OutboundCalls(),
                         ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                         revocations,
@@ -349,7 +349,7 @@ class LoginsOnTheWireTest {
         String document = document("").replace("\"127.0.0.1:0\"", "\"127.0.0.1:0\", trusted: [" + trusted + "]");
         assertThat(document).contains("trusted");
         try (TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(
+                        AuthFakes.asking(
                                 new OutboundCalls(),
                                 ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                                 revocations,
@@ -383,7 +383,7 @@ class LoginsOnTheWireTest {
 
     @Test
     void withoutASecretOfTheClusterSuchADocumentIsRefused() {
-        UnaryOperator<CompilerPorts> ports = FakePorts.asking(
+        UnaryOperator<CompilerPorts> ports = AuthFakes.asking(
                 new OutboundCalls(), ref -> new byte[] {'s'}, Sealer.UNAVAILABLE, revocations, workers);
         assertThatThrownBy(() -> TestGateway.start(ports, document("")).close())
                 .isInstanceOf(StagingException.class)

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Probes;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
@@ -40,7 +40,7 @@ public final class SecretHeadersTest {
 
     private TestGateway gateway(Documents document) {
         return TestGateway.start(
-                FakePorts.asking(
+                AuthFakes.asking(
                         call -> new CompletableFuture<>(),
                         ref -> {
                             if (!ref.name().equals("key")) {

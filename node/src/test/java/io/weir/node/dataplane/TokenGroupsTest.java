@@ -2,6 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
@@ -60,7 +61,7 @@ final class TokenGroupsTest {
     private final SwitchedRevocations revocations = new SwitchedRevocations();
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
     private final TestGateway gateway = TestGateway.start(
-            FakePorts.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers),
+            AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers),
             Documents.to(backend).more(ROUTES.formatted(issuer.issuer())).toString());
 
     @AfterEach

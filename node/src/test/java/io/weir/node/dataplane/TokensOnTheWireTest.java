@@ -7,6 +7,7 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
@@ -44,7 +45,7 @@ class TokensOnTheWireTest {
 
     private TestGateway gateway(String jwt) {
         return TestGateway.start(
-                FakePorts.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers), document(jwt));
+                AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers), document(jwt));
     }
 
     private String document(String jwt) {
@@ -168,7 +169,7 @@ class TokensOnTheWireTest {
                         + " }\n")
                 .toString();
         try (TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers), document);
+                        AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers), document);
                 WireClient client = gateway.client()) {
             Map<String, Object> claims = issuer.claims("client-7", "orders");
             claims.put("scope", "orders:read");
@@ -228,7 +229,7 @@ class TokensOnTheWireTest {
         AtomicReference<byte[]> file = new AtomicReference<>(first.getBytes(StandardCharsets.UTF_8));
         String document = document(discovered() + ", algorithms: [HS256], secret: \"file:secret\"");
         try (TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(
+                        AuthFakes.asking(
                                 new OutboundCalls(), ref -> Objects.requireNonNull(file.get()), revocations, workers),
                         document);
                 WireClient client = gateway.client()) {

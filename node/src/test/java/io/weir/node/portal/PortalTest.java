@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConsumerJson;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.budget.BudgetPolicy;
 import io.weir.node.cluster.ClusterLog;
@@ -18,7 +19,6 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.NodeServices;
 import io.weir.node.telemetry.LogReader;
 import io.weir.node.testkit.Chromium;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
@@ -134,7 +134,7 @@ class PortalTest {
             PortalServices services =
                     new PortalServices(consumers.store(List::of), new Recorded(limits), InstantSource.system());
             gateways.add(TestGateway.start(
-                    ports -> FakePorts.asking(
+                    ports -> AuthFakes.asking(
                                     new OutboundCalls(),
                                     ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                                     Revocations.NONE,

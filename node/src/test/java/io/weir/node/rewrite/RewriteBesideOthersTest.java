@@ -2,6 +2,7 @@ package io.weir.node.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
@@ -31,7 +32,7 @@ final class RewriteBesideOthersTest {
         try (TestIssuer issuer = TestIssuer.start();
                 TestBackend backend = TestBackend.saying("in");
                 TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), workers),
+                        AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), workers),
                         Documents.to(backend)
                                 .route("policies: [in, heads]")
                                 .more(

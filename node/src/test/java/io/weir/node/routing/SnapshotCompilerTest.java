@@ -7,6 +7,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HostResolver;
@@ -39,7 +40,7 @@ final class SnapshotCompilerTest {
     private final List<Policy.RateLimit> limits = new ArrayList<>();
     private final EndpointStatuses statuses = new EndpointStatuses();
     private final SnapshotCompiler compiler = new SnapshotCompiler(
-            FakePorts.asking(call -> new CompletableFuture<>(), ref -> new byte[] {1}, Revocations.NONE, Runnable::run)
+            AuthFakes.asking(call -> new CompletableFuture<>(), ref -> new byte[] {1}, Revocations.NONE, Runnable::run)
                     .apply(FakePorts.compiler(
                             statuses,
                             new Limiter.Limiters() {

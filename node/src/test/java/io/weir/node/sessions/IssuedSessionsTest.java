@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
@@ -174,7 +173,7 @@ final class IssuedSessionsTest {
                                         : "Content-Length: " + text.length() + "\r\n\r\n"
                                                 + (request.method().equals("HEAD") ? "" : text)));
                 TestGateway gateway = gateway(
-                        FakePorts.NO_SESSIONS,
+                        SessionFakes.NO_SESSIONS,
                         Documents.to(backend)
                                 .upstream("sticky: { key: 'header:X-Id' }")
                                 .route("policies: [p]")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.token.IdentityProviders;
@@ -21,11 +22,11 @@ import io.weir.node.limits.ClusterLimits;
 import io.weir.node.membership.Membership;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.policystate.ClusterPolicyStates;
-import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Spending;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
@@ -106,7 +107,7 @@ class MetricsDocumentTest {
                             ref -> new byte[0],
                             Sealer.UNAVAILABLE,
                             Runnable::run,
-                            FakePorts.NO_ENDS)
+                            AuthFakes.NO_ENDS)
                     .registerMetrics(metrics);
 
             assertThat(all(TYPE, telemetry.metricsText(false))).isEqualTo(all(ROW, document));

@@ -8,6 +8,7 @@ import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.Status.StatusCode;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.TrafficRecorder;
@@ -372,7 +373,7 @@ class TracingTest {
         TestGateway gateway = TestGateway.reporting(
                 telemetry,
                 FakePorts.NO_LIMITS,
-                FakePorts.asking(new OutboundCalls(), ref -> new byte[0], Revocations.NONE, Runnable::run),
+                AuthFakes.asking(new OutboundCalls(), ref -> new byte[0], Revocations.NONE, Runnable::run),
                 """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]

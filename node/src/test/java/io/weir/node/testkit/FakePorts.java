@@ -1,18 +1,6 @@
 package io.weir.node.testkit;
 
-import io.weir.node.auth.ReplayDetector;
-import io.weir.node.auth.Revocations;
-import io.weir.node.auth.Revocations.SessionRevoker;
-import io.weir.node.auth.token.IdentityProviders;
-import io.weir.node.budget.BudgetCounters;
-import io.weir.node.concurrency.ConcurrencyLimits;
-import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.models.ProviderPauses;
-import io.weir.node.portal.ClusterReports;
-import io.weir.node.portal.PortalServices;
 import io.weir.node.routing.CompilerPorts;
-import io.weir.node.secrets.Sealer;
-import io.weir.node.sessions.SessionService;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.EndpointPlan.BackendTls;
@@ -30,17 +18,13 @@ import io.weir.node.state.Thresholds;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.testkit.LocalState;
-import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A control plane that says yes at once. */
@@ -53,25 +37,6 @@ public final class FakePorts {
 
     /** Never comes to a decision. */
     public static final Limiters NO_OWNER = policy -> new Same(Limiter.Admission.WAIT);
-
-    /** Knows no sessions: what is proposed holds. */
-    public static final SessionService NO_SESSIONS = new SessionService() {
-        @Override
-        public @Nullable String cached(String upstream, String key) {
-            return null;
-        }
-
-        @Override
-        public void assign(
-                String upstream,
-                String key,
-                String proposed,
-                @Nullable String lost,
-                Executor loop,
-                Consumer<String> then) {
-            loop.execute(() -> then.accept(proposed));
-        }
-    };
 
     /** Cookies that anybody could make: {@code upstream~host~port}. */
     public static final CookieSigner PLAIN_COOKIES = new CookieSigner() {
@@ -93,12 +58,9 @@ public final class FakePorts {
         throw new IOException(ref + " does not exist");
     };
 
-    /** Ends no session. */
-    public static final SessionRevoker NO_ENDS = (name, forget, by) -> CompletableFuture.completedFuture(false);
-
     private FakePorts() {}
 
-    private static CompletableFuture<HttpCalls.Reply> nobodyThere(HttpCalls.Call call) {
+    public static CompletableFuture<HttpCalls.Reply> nobodyThere(HttpCalls.Call call) {
         return CompletableFuture.failedFuture(new IOException("nobody is there for " + call));
     }
 
@@ -121,41 +83,18 @@ public final class FakePorts {
                 NO_SECRETS,
                 new ConfigFiles(Path.of("")),
                 Runnable::run,
-                NodeServices.NONE
+                FakeServices.addAll(NodeServices.NONE
                         .with(PolicyStates.class, localStates())
                         .with(Spending.class, Spending.NONE)
                         .with(Thresholds.class, use -> {})
-                        .with(BudgetCounters.class, new BudgetCounters(Spending.NONE))
-                        .with(ProviderPauses.class, new ProviderPauses(InstantSource.system()))
                         .with(Limiters.class, limiters)
-                        .with(SessionService.class, NO_SESSIONS)
-                        .with(Revocations.class, Revocations.NONE)
                         .with(HttpCalls.class, FakePorts::nobodyThere)
-                        .with(
-                                IdentityProviders.class,
-                                new IdentityProviders(
-                                        FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS))
-                        .with(ReplayDetector.class, new LocalReplays())
-                        .with(
-                                PortalServices.class,
-                                new PortalServices(
-                                        new TestConsumers().store(List::of),
-                                        new ClusterReports(NodeServices.NONE),
-                                        InstantSource.system()))
-                        .with(Caches.class, new CacheStores())
-                        .with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {}))
-                        .with(StoredConsumers.class, StoredConsumers.NONE));
+                        .with(Caches.class, Caches.NONE)));
     }
 
-    /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */
-    public static UnaryOperator<CompilerPorts> asking(
-            HttpCalls calls, Secrets secrets, Revocations revocations, Executor workers) {
-        return asking(calls, secrets, Secret.of(1), revocations, workers);
-    }
-
-    public static UnaryOperator<CompilerPorts> asking(
-            HttpCalls calls, Secrets secrets, Sealer sealing, Revocations revocations, Executor workers) {
-        return ports -> new CompilerPorts(
+    /** The same ports with secrets and workers of the test's own. */
+    public static CompilerPorts with(CompilerPorts ports, Secrets secrets, Executor workers) {
+        return new CompilerPorts(
                 ports.statuses(),
                 ports.resolver(),
                 ports.certificates(),
@@ -163,26 +102,11 @@ public final class FakePorts {
                 secrets,
                 ports.files(),
                 workers,
-                ports.services()
-                        .with(Revocations.class, revocations)
-                        .with(HttpCalls.class, calls)
-                        .with(
-                                IdentityProviders.class,
-                                new IdentityProviders(
-                                        calls,
-                                        secrets,
-                                        sealing,
-                                        workers,
-                                        revocations instanceof SessionRevoker ends ? ends : NO_ENDS)));
-    }
-
-    /** The same ports, but for whose word counts about what came before. */
-    public static CompilerPorts remembering(CompilerPorts ports, ReplayDetector replays) {
-        return ports.with(ReplayDetector.class, replays);
+                ports.services());
     }
 
     /** The same ports with caches of the test's own. */
-    public static CompilerPorts caching(CompilerPorts ports, CacheStores caches) {
+    public static CompilerPorts caching(CompilerPorts ports, Caches caches) {
         return ports.with(Caches.class, caches);
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.testkit;
 
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.routing.CompilerPorts;
@@ -48,12 +49,12 @@ public final class Signers implements AutoCloseable {
 
     /** One of a cluster. */
     public TestGateway gateway(TestBackend backend, String credential, ReplayDetector replays) {
-        UnaryOperator<CompilerPorts> change = ports -> FakePorts.remembering(ports().apply(ports), replays);
+        UnaryOperator<CompilerPorts> change = ports -> AuthFakes.remembering(ports().apply(ports), replays);
         return TestGateway.start(change, document(backend, credential, ""));
     }
 
     private UnaryOperator<CompilerPorts> ports() {
-        return FakePorts.asking(
+        return AuthFakes.asking(
                 call -> CompletableFuture.failedFuture(new IOException("nobody")),
                 Signers::material,
                 Revocations.NONE,

@@ -2,8 +2,8 @@ package io.weir.policy.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.SwitchedRevocations;
@@ -76,7 +76,7 @@ final class CacheIdentityTest {
         try (decider;
                 TestBackend backend = backend("Cache-Control: max-age=60\r\n", "X-User");
                 TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(new OutboundCalls(), ref -> new byte[0], new SwitchedRevocations(), workers),
+                        AuthFakes.asking(new OutboundCalls(), ref -> new byte[0], new SwitchedRevocations(), workers),
                         document(
                                 backend,
                                 "forward-auth: { url: \"http://" + decider.address()

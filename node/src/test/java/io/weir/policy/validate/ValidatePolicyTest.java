@@ -165,8 +165,7 @@ final class ValidatePolicyTest {
             throw new RejectedExecutionException("there is enough to do");
         };
         try (TestGateway gateway = TestGateway.start(
-                        ports -> FakePorts.asking(ports.calls(), ports.secrets(), ports.revocations(), busy)
-                                .apply(ports),
+                        ports -> FakePorts.with(ports, ports.secrets(), busy),
                         document(ORDER));
                 WireClient wire = gateway.client()) {
             WireMessage large = wire.send(post(

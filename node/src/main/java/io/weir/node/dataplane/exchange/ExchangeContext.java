@@ -12,7 +12,6 @@ import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.state.decide.Slot;
-import io.weir.node.websocket.WebSocketPolicy;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
@@ -114,7 +113,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         timesSent = 0;
         once = false;
         extraWaitNanos = 0;
-        tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
+        tunnelIdleNanos = TUNNEL_IDLE.toNanos();
         tunnelLifetimeNanos = 0;
     }
 

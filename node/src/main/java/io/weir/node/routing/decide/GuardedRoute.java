@@ -6,7 +6,6 @@ import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
-import io.weir.node.browser.decide.BrowserPolicy;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -105,7 +104,7 @@ public record GuardedRoute(
         public static Set<String> opens(Collection<Policy> policies) {
             Set<String> opens = new HashSet<>();
             policies.stream()
-                    .filter(BrowserPolicy.Cors.class::isInstance)
+                    .filter(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.OPENS))
                     .map(Policy::name)
                     .forEach(opens::add);
             return opens;

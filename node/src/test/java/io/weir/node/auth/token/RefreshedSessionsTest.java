@@ -2,6 +2,7 @@ package io.weir.node.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
@@ -9,7 +10,6 @@ import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.testkit.Documents;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalReplays;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.SwitchedRevocations;
@@ -75,8 +75,8 @@ class RefreshedSessionsTest {
         };
         return TestGateway.start(
                 plain -> {
-                    CompilerPorts ports = FakePorts.remembering(
-                            FakePorts.asking(calls, secrets, revocations, workers)
+                    CompilerPorts ports = AuthFakes.remembering(
+                            AuthFakes.asking(calls, secrets, revocations, workers)
                                     .apply(plain),
                             replays);
                     return new CompilerPorts(

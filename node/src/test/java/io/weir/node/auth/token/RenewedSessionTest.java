@@ -8,6 +8,7 @@ import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.config.model.SecretRef;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.AuthenticateFilter;
 import io.weir.node.auth.AuthenticationState;
 import io.weir.node.auth.ConsumerIndex;
@@ -58,7 +59,7 @@ final class RenewedSessionTest {
 
     private final AtomicLong seconds = new AtomicLong(1_000_000);
     private final IdentityProviders providers =
-            new IdentityProviders(NOBODY, SECRETS, Secret.of(1), Runnable::run, FakePorts.NO_ENDS, new TokenClock() {
+            new IdentityProviders(NOBODY, SECRETS, Secret.of(1), Runnable::run, AuthFakes.NO_ENDS, new TokenClock() {
                 @Override
                 public long nanos() {
                     return seconds.get() * 1_000_000_000;
@@ -87,8 +88,8 @@ final class RenewedSessionTest {
         return AuthenticateFilter.of(
                 Policy.Authenticate.of("in", Requirement.anyOf(OIDC)),
                 new ConsumerIndex(List.of(), Revocations.NONE),
-                ports,
-                new AuthenticationState(ports));
+                AuthFakes.ports(ports),
+                new AuthenticationState(AuthFakes.ports(ports)));
     }
 
     @Test

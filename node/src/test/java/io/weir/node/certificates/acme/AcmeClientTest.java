@@ -9,7 +9,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.node.certificates.acme.BoundedHttpClient.WholeBody;
 import io.weir.node.certificates.acme.ScriptedServer.Reply;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.policy.api.testkit.Scale;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.Pebble;

@@ -12,7 +12,7 @@ import io.weir.node.certificates.acme.OrderAttempt.Outcome;
 import io.weir.node.certificates.acme.ScriptedServer.Reply;
 import io.weir.node.certificates.decide.OrderState;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.TestCa;

@@ -1,13 +1,13 @@
 package io.weir.node.kubernetes.translation;
 
 import io.weir.kubernetes.translate.Translation;
+import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TicketKeys;
-import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
@@ -56,7 +56,7 @@ final class Traffic implements AutoCloseable {
                 reference -> Objects.requireNonNull(translation.secrets().get(reference.name()));
         gateway = TestGateway.start(
                 new TlsResources(TlsEngine::best, cluster.certificates, TicketKeys.NODE_LOCAL, secrets),
-                FakePorts.asking(Traffic::authorize, secrets, Revocations.NONE, Runnable::run),
+                AuthFakes.asking(Traffic::authorize, secrets, Revocations.NONE, Runnable::run),
                 part);
     }
 

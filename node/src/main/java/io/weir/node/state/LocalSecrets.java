@@ -1,8 +1,7 @@
-package io.weir.node.secrets;
+package io.weir.node.state;
 
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,21 @@
+package io.weir.node.files;
+
+import io.weir.config.model.StaticFiles;
+import io.weir.node.compression.CodingPolicy;
+import io.weir.node.compression.CompressFilter;
+import io.weir.node.state.CoreModule;
+
+/** The target {@code files} of routes. */
+public final class FilesModule implements CoreModule {
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        filters.serves(StaticFiles.class);
+        filters.target((route, fallback) -> route.files().map(folder -> {
+            CompressFilter compress = gateway.policies(route.policies(), CodingPolicy.Compress.class).stream()
+                    .findFirst()
+                    .map(CompressFilter::new)
+                    .orElse(null);
+            return new FilesFilter(gateway.files().path(folder.root()), folder, fallback, compress);
+        }));
+    }
+}

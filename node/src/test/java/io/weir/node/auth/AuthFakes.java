@@ -1,0 +1,60 @@
+package io.weir.node.auth;
+
+import io.weir.node.auth.Revocations.SessionRevoker;
+import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.routing.CompilerPorts;
+import io.weir.node.secrets.Sealer;
+import io.weir.node.state.HttpCalls;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.Secrets;
+import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.FakeServices;
+import io.weir.node.testkit.LocalReplays;
+import io.weir.node.testkit.Secret;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+/** Nothing is revoked, no consumer is stored, and no identity provider replies. */
+public final class AuthFakes implements FakeServices {
+    /** Ends no session. */
+    public static final SessionRevoker NO_ENDS = (name, forget, by) -> CompletableFuture.completedFuture(false);
+
+    @Override
+    public NodeServices addTo(NodeServices services) {
+        return services.with(Revocations.class, Revocations.NONE)
+ .with(IdentityProviders.class, new IdentityProviders(FakePorts::nobodyThere, FakePorts.NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS))
+ .with(ReplayDetector.class, new LocalReplays()).with(StoredConsumers.class, StoredConsumers.NONE);
+    }
+
+    /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */
+    public static UnaryOperator<CompilerPorts> asking(
+            HttpCalls calls, Secrets secrets, Revocations revocations, Executor workers) {
+        return asking(calls, secrets, Secret.of(1), revocations, workers);
+    }
+
+    public static UnaryOperator<CompilerPorts> asking(
+            HttpCalls calls, Secrets secrets, Sealer sealing, Revocations revocations, Executor workers) {
+        return ports -> FakePorts.with(ports, secrets, workers)
+                        .with(Revocations.class, revocations)
+                        .with(HttpCalls.class, calls)
+                        .with(
+                                IdentityProviders.class,
+                                new IdentityProviders(
+                                        calls,
+                                        secrets,
+                                        sealing,
+                                        workers,
+                                        revocations instanceof SessionRevoker ends ? ends : NO_ENDS));
+    }
+
+    public static AuthPorts ports(CompilerPorts ports) {
+        return new AuthPorts(ports.services(), ports.secrets(), ports.files(), ports.workers());
+    }
+
+    /** The same ports, but for whose word counts about what came before. */
+    public static CompilerPorts remembering(CompilerPorts ports, ReplayDetector replays) {
+        return ports.with(ReplayDetector.class, replays);
+    }
+}

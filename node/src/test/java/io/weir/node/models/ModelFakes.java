@@ -1,0 +1,15 @@
+package io.weir.node.models;
+
+import io.weir.node.budget.BudgetCounters;
+import io.weir.node.state.NodeServices;
+import io.weir.node.state.Spending;
+import io.weir.node.testkit.FakeServices;
+import java.time.InstantSource;
+
+/** Counters of budgets and pauses of providers, without a cluster. */
+public final class ModelFakes implements FakeServices {
+    @Override
+    public NodeServices addTo(NodeServices services) {
+        return services.with(BudgetCounters.class, new BudgetCounters(Spending.NONE)).with(ProviderPauses.class, new ProviderPauses(InstantSource.system()));
+    }
+}
