@@ -5,6 +5,7 @@ import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.configuration.Stager;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
+import io.weir.node.feature.NodeContext;
 import io.weir.node.routing.FormerRouteTable;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.state.Snapshot;
@@ -27,6 +28,7 @@ final class GatewayStager implements Stager {
     private static final int POLLS_PER_RETRY = 10;
 
     private final NodeCertificates certificates;
+    private final NodeContext.RevisionCheck checks;
     private final SnapshotCompiler compiler;
     private final DataPlane dataPlane;
     private final Snapshots snapshots;
@@ -45,11 +47,13 @@ final class GatewayStager implements Stager {
 
     GatewayStager(
             NodeCertificates certificates,
+            NodeContext.RevisionCheck checks,
             SnapshotCompiler compiler,
             DataPlane dataPlane,
             Snapshots snapshots,
             Executor blocking) {
         this.certificates = certificates;
+        this.checks = checks;
         this.compiler = compiler;
         this.dataPlane = dataPlane;
         this.snapshots = snapshots;
@@ -58,7 +62,10 @@ final class GatewayStager implements Stager {
 
     @Override
     public CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, boolean decided) {
-        return CompletableFuture.supplyAsync(() -> prepare(revision, documentHash, document, decided), blocking);
+        return CompletableFuture.supplyAsync(() -> {
+            checks.check(document, decided);
+            return prepare(revision, documentHash, document, decided);
+        }, blocking);
     }
 
     /** Not while a revision is staged, so that the heap holds only one of them. Blocks. */

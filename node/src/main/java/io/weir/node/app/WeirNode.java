@@ -10,15 +10,10 @@ import io.weir.config.model.Upstream;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.Warnings;
-import io.weir.node.admin.AdminIssuer;
 import io.weir.node.admin.AdminListenerSettings;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
 import io.weir.node.admin.NodeLifecycle;
-import io.weir.node.auth.Revocations;
-import io.weir.node.auth.token.IdentityProviders;
-import io.weir.node.auth.token.OidcAdminRoles;
-import io.weir.node.auth.token.OwnIssuer;
 import io.weir.node.certificates.AdminTls;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
@@ -36,8 +31,8 @@ import io.weir.node.dataplane.accept.SystemdNotifier;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
+import io.weir.node.feature.NodeContext;
 import io.weir.node.internals.pekko.PrivateActors;
-import io.weir.node.issuer.SigningKeys;
 import io.weir.node.log.FileDisk;
 import io.weir.node.membership.JoinWatch;
 import io.weir.node.membership.Membership;
@@ -47,24 +42,24 @@ import io.weir.node.routing.CompilerPorts;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.CookieKeys;
-import io.weir.node.state.EndpointStatus.EndpointStatuses;
-import io.weir.node.state.HttpCalls;
+import io.weir.node.state.HostResolver;
+import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.OnDemandTask;
-import io.weir.node.support.ReplicationResult;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.telemetry.Telemetry;
+import io.weir.node.tokens.ClusterTokens;
 import io.weir.node.upgrade.Upgrade;
+import io.weir.node.upgrade.UpgradeModule;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -254,15 +249,15 @@ final class WeirNode implements RejoinLoop.Node {
                                 lifecycle.starting(reason);
                             }
                         },
-                        control.alerts::oldEntries));
-        own.allowPromotion(calls, lifecycle::isServing, control::catchUpAsCore);
+                        () -> UpgradeModule.oldEntries(control.node)));
+        own.allowPromotion(calls, lifecycle::isServing, control.node::catchUpAsCore);
         if (!joinsFirst) {
             join(own, ended);
         }
         if (!ended.isDone()) {
             lifecycle.starting("the node is starting");
             DataPlane dataPlane = open(own, control, telemetry, admin);
-            control.tokens.announce(settings.name(), listening.token().digest());
+            control.node.get(ClusterTokens.class).announce(settings.name(), listening.token().digest());
             lifecycle.started();
             PrivateActors.checkPaths(own.system(), Members.of(own.system()).isCore());
             EdgeLink.setStarved(own.system(), false);
@@ -335,7 +330,7 @@ final class WeirNode implements RejoinLoop.Node {
 
     private DataPlane open(Membership own, ControlWiring control, Telemetry telemetry, AdminServer admin)
             throws IOException {
-        CertificateWiring keys = CertificateWiring.start(settings, sealing, control.secrets(), own.system());
+        CertificateWiring keys = CertificateWiring.start(settings, sealing, control.node.get(LocalSecrets.OfCluster.class).secrets(), own.system());
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
         TlsResources tls = new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets);
@@ -343,7 +338,7 @@ final class WeirNode implements RejoinLoop.Node {
         lifecycle.watchLoops(dataPlane::stall);
         lifecycle.watchRepair(() -> ClusterStorage.underRepair(own.system()));
         telemetry.watchResources(dataPlane::resources);
-        fill(dataPlane, own, control, telemetry, admin, keys, tls);
+        fill(dataPlane, own, control, admin, keys, tls);
         return dataPlane;
     }
 
@@ -352,13 +347,12 @@ final class WeirNode implements RejoinLoop.Node {
             DataPlane dataPlane,
             Membership own,
             ControlWiring control,
-            Telemetry telemetry,
             AdminServer admin,
             CertificateWiring keys,
             TlsResources tls)
             throws IOException {
         NodeCertificates certificates = keys.certificates();
-        ConfigFiles files = new ConfigFiles(CertificateWiring.documentFolder(settings), WatchedFiles::onRead);
+        ConfigFiles files = new ConfigFiles(LocalSecrets.folder(settings), WatchedFiles::onRead);
         Secrets secrets = ref -> {
             if (ref.kind() == SecretRef.Kind.FILE) {
                 WatchedFiles.onRead(files.folder().resolve(ref.name()));
@@ -371,54 +365,27 @@ final class WeirNode implements RejoinLoop.Node {
         watchFiles(own, "listener-tls-files", FILE_POLL_INTERVAL, dataPlane::refreshTls);
         adminTls.ifPresent(
                 ownTls -> Periodic.startBlocking(own.system(), "admin-tls-files", FILE_POLL_INTERVAL, ownTls::refresh));
-        HttpCalls calls = control.services.get(HttpCalls.class);
-        IdentityProviders providers = new IdentityProviders(
-                calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations
-                        .revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by)
-                        .thenApply(ReplicationResult::stored));
-        providers.registerMetrics(telemetry);
-        EndpointStatuses statuses = process.statuses;
-        control.cache.openPeers(settings.cluster(), own.system(), dataPlane, statuses);
-        SigningKeys.Store signingKeys =
-                new SigningKeys.Store(keys.vault(), blocking, InstantSource.system(), System::nanoTime);
+        control.joined(dataPlane, keys, secrets);
+        NodeContext node = control.node;
         SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(
-                statuses,
-                control.endpoints(),
-                certificates,
-                backendTls,
-                secrets,
-                files,
-                CryptoWorkers.start(),
-                control.services
-                        .with(IdentityProviders.class, providers)
-                        .with(SigningKeys.Store.class, signingKeys)
-                        .with(OwnIssuer.Directory.class, signingKeys)));
-        GatewayStager stager = new GatewayStager(
-                certificates,
-                compiler,
-                dataPlane,
-                snapshots,
-                own.system().dispatchers().lookup(DispatcherSelector.blocking()));
+                process.statuses, node.get(HostResolver.class), certificates, backendTls, secrets, files, CryptoWorkers.start(), node.services()));
+        GatewayStager stager = new GatewayStager(certificates, node::checkRevision, compiler, dataPlane, snapshots, blocking);
+        StoredConsumers stored = node.get(StoredConsumers.class);
         watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
-        forgetRemoved(own, control.consumers);
+        forgetRemoved(own, stored);
         own.beforeLeaving("drain", () -> {
-            control.endWaiting();
-            control.cache.caches().leave();
+            control.beforeDrain();
             return process.drain().thenApply(drained -> {
-                control.cache.caches().close();
-                control.sessions.save();
+                control.close();
                 return Done.getInstance();
             });
         });
         own.onEnd(() -> {
             stager.end();
             if (own.isRejoining()) { // the next incarnation opens their files
-                control.cache.caches().close();
-                control.sessions.save();
+                control.close();
             }
         });
-        own.afterDraining("usage", () -> control.usage.handOver().thenApply(missing -> Done.getInstance()));
-        snapshots.onActivate(snapshot -> control.cache.live(snapshot.document().policies()));
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 CoreLog.get(own.system()).listening();
@@ -430,18 +397,14 @@ final class WeirNode implements RejoinLoop.Node {
                 CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, blocking).execute(() -> {
                     Snapshot live = snapshots.current();
                     if (live.revision() == revision) {
-                        Warnings.of(live.document(), control.consumers::has).forEach(LOG::warn);
+                        Warnings.of(live.document(), stored::has).forEach(LOG::warn);
                     }
                 });
             }
         });
-        AdminIssuer issuer = settings.admin()
-                .oidc()
-                .map(oidc -> OidcAdminRoles.of(oidc, providers, control.revocations.index(), blocking))
-                .orElse(AdminIssuer.NONE);
         lifecycle.starting("the cluster's revocations");
         awaitRevocations(control, own);
-        control.open(dataPlane, stager, telemetry, keys, admin, issuer, document, process.startedNanos);
+        control.open(stager, admin, document);
         LOG.info(
                 "transport {}, {} loops",
                 dataPlane.transport(),
@@ -462,10 +425,7 @@ final class WeirNode implements RejoinLoop.Node {
      */
     private static void awaitRevocations(ControlWiring control, Membership own) {
         CompletableFuture<?> known = CompletableFuture.anyOf(
-                control.revocations
-                        .whenCaughtUp()
-                        .thenCompose(done -> control.whenSourcesCaughtUp())
-                        .toCompletableFuture(),
+                control.node.whenCaughtUp().toCompletableFuture(),
                 own.whenEnded().toCompletableFuture());
         known.completeOnTimeout(null, REVOCATIONS_BOUND_SECONDS, TimeUnit.SECONDS)
                 .join();

@@ -1,6 +1,7 @@
 package io.weir.node.auth;
 
 import io.weir.config.access.Bypasses;
+import io.weir.config.change.RestoredAccess;
 import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.GatewayConfig;
@@ -9,23 +10,32 @@ import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.AuthenticateReader;
 import io.weir.config.parse.AuthorizeReader;
 import io.weir.config.parse.PolicyKind;
-import io.weir.node.admin.AdminExtension;
-import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.NodeModule;
+import io.weir.node.admin.AdminIssuer;
 import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.revocation.RevocationResource;
 import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.auth.signature.VerificationKey;
+import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.auth.token.OidcAdminRoles;
+import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Callers;
-import io.weir.node.state.NodeServices;
-import io.weir.node.support.Metrics;
+import io.weir.node.state.HttpCalls;
+import io.weir.node.state.Secrets;
+import io.weir.node.support.ReplicationResult;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
 import io.weir.policy.api.Stage;
 import java.time.InstantSource;
 import java.util.List;
-import org.apache.pekko.actor.typed.ActorSystem;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The policies {@code authenticate} and {@code authorize}, and what they require of other routes. */
 public final class AuthModule implements NodeModule {
@@ -73,24 +83,35 @@ public final class AuthModule implements NodeModule {
     }
 
     @Override
-    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        ClusterRevocations revocations = node.get(ClusterRevocations.class);
-        ClusterReplays replays = ClusterReplays.start(system);
-        revocations.registerMetrics(metrics);
-        replays.registerMetrics(metrics);
-        return node.with(Revocations.class, revocations.index())
-                .with(RevocationService.class, revocations)
-                .with(ReplayDetector.class, replays)
-                .awaiting(revocations::caughtUp);
+    public void start(NodeContext node) {
+        ClusterRevocations revocations = node.provide(ClusterRevocations.class, ClusterRevocations.start(node.system()));
+        ClusterReplays replays = ClusterReplays.start(node.system());
+        revocations.registerMetrics(node.metrics());
+        replays.registerMetrics(node.metrics());
+        node.provide(Revocations.class, revocations.index());
+        node.provide(RevocationService.class, revocations);
+        node.provide(ReplayDetector.class, replays);
+        node.provide(ConsumerStore.KeyCheck.class, VerificationKey::problem);
+        node.readyWhen(revocations::caughtUp);
+        node.beforeFirstRevision(revocations::whenCaughtUp);
     }
 
     @Override
-    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
-        RevocationService revocations = node.get(RevocationService.class);
-        ClusterUsage usage = node.get(ClusterUsage.class);
-        StoredConsumers stored = node.get(StoredConsumers.class);
-        return List.of(
-                new KeysResource(config, revocations, usage, stored, InstantSource.system()),
-                new RevocationResource(system, config, revocations, new NameCheck(config, usage, stored), stored));
+    public void joined(NodeContext node) {
+        ClusterRevocations revocations = node.get(ClusterRevocations.class);
+        IdentityProviders providers = node.provide(IdentityProviders.class, new IdentityProviders(node.get(HttpCalls.class), node.get(Secrets.class), node.get(Sealer.class), node.blocking(),
+            (name, forget, by) -> revocations.revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by).thenApply(ReplicationResult::stored)));
+        providers.registerMetrics(node.metrics());
+        node.provide(AdminIssuer.class, node.settings().admin().oidc().map(oidc -> OidcAdminRoles.of(oidc, providers, revocations.index(), node.blocking())).orElse(AdminIssuer.NONE));
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        RevocationService revocations = admin.get(RevocationService.class);
+        StoredConsumers stored = admin.get(StoredConsumers.class);
+        admin.add(new KeysResource(admin.config(), revocations, admin.get(ClusterUsage.class), stored, InstantSource.system()));
+        admin.add(new RevocationResource(admin.system(), admin.config(), revocations, admin.get(NameCheck.class), stored));
+        Function<Revocations.Kind, Predicate<String>> revoked = kind -> value -> revocations.find(revocations.idOf(kind, value)).isPresent();
+        admin.changes().exclude(new RestoredAccess.Revoked(revoked.apply(Revocations.Kind.CONSUMER), revoked.apply(Revocations.Kind.API_KEY), revoked.apply(Revocations.Kind.SIGNATURE_KEY)));
     }
 }

@@ -7,20 +7,21 @@ import io.weir.config.model.RequestKey;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.node.admin.AdminExtension;
-import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.NodeModule;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.node.models.ModelErrors;
 import io.weir.node.models.ModelsPolicy;
-import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
-import io.weir.node.support.Metrics;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Stage;
+import io.weir.protocol.admin.SpendReport;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,11 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policy {@code budget}. */
 public final class BudgetModule implements NodeModule {
     private static final List<RequestKey> BY_ROUTE = List.of(new RequestKey(RequestKey.Kind.ROUTE, ""));
+    private static final List<RequestKey> BY_CONSUMER = List.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
 
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -143,15 +144,31 @@ public final class BudgetModule implements NodeModule {
     }
 
     @Override
-    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        BudgetCounters counters = new BudgetCounters(node.get(Spending.class));
-        counters.registerMetrics(metrics);
-        return node.with(BudgetCounters.class, counters);
+    public void start(NodeContext node) {
+        node.provide(BudgetCounters.class, new BudgetCounters(node.get(Spending.class))).registerMetrics(node.metrics());
     }
 
     @Override
-    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
-        Budgets budgets = new Budgets(node.get(PolicyStates.class), InstantSource.system());
-        return List.of(new BudgetResource(config, budgets, node.get(StoredConsumers.class)));
+    public void addAdmin(AdminParts admin) {
+        Budgets budgets = new Budgets(admin.get(PolicyStates.class), InstantSource.system());
+        admin.add(new BudgetResource(admin.config(), budgets, admin.get(StoredConsumers.class)));
+        admin.changes().addCounts((consumer, config) -> {
+            String plan = consumer.plan().orElse("");
+            byte[] key = consumer.key().getBytes(StandardCharsets.UTF_8);
+            return Stream.concat(config.plan(plan).flatMap(BudgetPolicy::of).stream(), config.policies().stream().filter(BudgetPolicy.class::isInstance).map(BudgetPolicy.class::cast))
+                .filter(budget -> budget.keys().equals(BY_CONSUMER))
+                .map(budget -> budgets.view(budget, key, consumer.name(), plan).thenApply(BudgetModule::ofBudget));
+        });
+    }
+
+    private static List<String> ofBudget(SpendReport.Budget view) {
+        List<String> found = new ArrayList<>();
+        if (new BigDecimal(view.spent()).signum() > 0) {
+            found.add("spending of the budget " + view.policy());
+        }
+        if (new BigDecimal(view.added()).signum() > 0) {
+            found.add("a top-up of the budget " + view.policy());
+        }
+        return found;
     }
 }

@@ -41,7 +41,7 @@ public record CertificateWiring(
     public static CertificateWiring start(
             NodeSettings settings, Sealer sealing, Secrets ofCluster, ActorSystem<?> system) {
         InstantSource clock = InstantSource.system();
-        LocalSecrets secrets = new LocalSecrets(documentFolder(settings), System.getenv(), ofCluster);
+        LocalSecrets secrets = new LocalSecrets(LocalSecrets.folder(settings), System.getenv(), ofCluster);
         Vault vault = ClusterVault.start(system, sealing);
         ClusterCertificateStore kept = new ClusterCertificateStore(vault, clock);
         AcmeChallenges challenges = ClusterChallenges.start(system, sealing, clock);
@@ -86,14 +86,5 @@ public record CertificateWiring(
     public static Sealer sealing(NodeSettings settings) throws IOException {
         Optional<Path> file = settings.cluster().secretFile();
         return file.isPresent() ? ClusterSecret.inFile(file.get()) : Sealer.UNAVAILABLE;
-    }
-
-    /** The base directory for relative paths in the configuration. */
-    public static Path documentFolder(NodeSettings settings) {
-        Path parent = settings.document()
-                .map(Path::toAbsolutePath)
-                .map(Path::getParent)
-                .orElse(null);
-        return parent == null ? settings.dataDir().toAbsolutePath() : parent;
     }
 }

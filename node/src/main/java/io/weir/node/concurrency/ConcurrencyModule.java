@@ -3,21 +3,20 @@ package io.weir.node.concurrency;
 import io.weir.config.model.Concurrency;
 import io.weir.config.parse.ConcurrencyReader;
 import io.weir.config.parse.PolicyKind;
-import io.weir.node.admin.AdminExtension;
-import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.NodeModule;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.node.state.NodeCalls;
-import io.weir.node.state.NodeServices;
-import io.weir.node.state.Snapshots;
-import io.weir.node.support.Metrics;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
+import io.weir.protocol.admin.StatusReport.Finding;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.actor.typed.ActorSystem;
+import java.util.concurrent.CompletableFuture;
 
 /** The policy {@code concurrency}. It comes before rates, so that a request which finds no slot uses no token. */
 public final class ConcurrencyModule implements NodeModule {
@@ -42,19 +41,32 @@ public final class ConcurrencyModule implements NodeModule {
     }
 
     @Override
-    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        ClusterConcurrency concurrency =
-                NodeScope.of(system).keep(ClusterConcurrency.class, () -> new ClusterConcurrency(system));
-        node.get(Snapshots.class).onRemoval(concurrency.limits()::retain);
-        concurrency.registerMetrics(metrics);
-        return node.with(ConcurrencyLimits.class, concurrency.limits())
-                .with(HoldService.class, concurrency)
-                .awaiting(concurrency::caughtUp);
+    public void start(NodeContext node) {
+        ClusterConcurrency concurrency = NodeScope.of(node.system()).keep(ClusterConcurrency.class, () -> new ClusterConcurrency(node.system()));
+        node.snapshots().onRemoval(concurrency.limits()::retain);
+        concurrency.registerMetrics(node.metrics());
+        node.provide(ConcurrencyLimits.class, concurrency.limits());
+        node.provide(HoldService.class, concurrency);
+        node.readyWhen(concurrency::caughtUp);
     }
 
     @Override
-    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
-        return List.of(new ConcurrencyResource(
-                config, node.get(HoldService.class), node.get(NodeCalls.class), InstantSource.system()));
+    public void addAdmin(AdminParts admin) {
+        HoldService holds = admin.get(HoldService.class);
+        admin.add(new ConcurrencyResource(admin.config(), holds, admin.get(NodeCalls.class), InstantSource.system()));
+        admin.status().add("holds", () -> CompletableFuture.completedFuture(ofHolds(holds.holds(), Instant.now())));
+    }
+
+    private static List<Finding> ofHolds(Map<String, HoldService.Hold> holds, Instant now) {
+        return holds.entrySet().stream()
+                .filter(hold -> hold.getValue().until().isAfter(now))
+                .map(hold -> new Finding(
+                        Finding.WARNING,
+                        "upstream",
+                        hold.getKey(),
+                        "on hold until " + hold.getValue().until(),
+                        "",
+                        ""))
+                .toList();
     }
 }

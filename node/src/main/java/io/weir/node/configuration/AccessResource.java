@@ -3,6 +3,7 @@ package io.weir.node.configuration;
 import io.weir.config.access.Access;
 import io.weir.config.access.Caller;
 import io.weir.config.access.Grant;
+import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
@@ -17,9 +18,8 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.auth.Revocations;
-import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.feature.ChangeChecks;
 import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Instant;
@@ -45,14 +45,14 @@ public final class AccessResource implements AdminExtension {
 
     private final ConfigService config;
     private final StoredConsumers stored;
-    private final RevocationService revocations;
+    private final ChangeChecks checks;
     private final Executor blocking;
 
     public AccessResource(
-            ConfigService config, StoredConsumers stored, RevocationService revocations, Executor blocking) {
+            ConfigService config, StoredConsumers stored, ChangeChecks checks, Executor blocking) {
         this.config = config;
         this.stored = stored;
-        this.revocations = revocations;
+        this.checks = checks;
         this.blocking = blocking;
     }
 
@@ -178,16 +178,9 @@ public final class AccessResource implements AdminExtension {
     }
 
     private Caller callerOf(Consumer consumer) {
-        return isRevoked(Revocations.Kind.CONSUMER, consumer.name())
+        RestoredAccess.Revoked revoked = checks.revoked();
+        return revoked.consumer().test(consumer.name())
                 ? Caller.ANONYMOUS
-                : Caller.of(
-                        consumer,
-                        Instant.now(),
-                        hash -> isRevoked(Revocations.Kind.API_KEY, hash),
-                        id -> isRevoked(Revocations.Kind.SIGNATURE_KEY, id));
-    }
-
-    private boolean isRevoked(Revocations.Kind kind, String value) {
-        return revocations.find(revocations.idOf(kind, value)).isPresent();
+                : Caller.of(consumer, Instant.now(), revoked.apiKey(), revoked.signatureKey());
     }
 }

@@ -26,13 +26,11 @@ import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.ConfigService.Outcome;
-import io.weir.node.auth.Revocations.Kind;
-import io.weir.node.auth.revocation.RevocationService;
-import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.configuration.ConfigChange.Applied;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.feature.ChangeChecks;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.ConfigReport;
@@ -52,7 +50,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -84,13 +81,7 @@ public final class ConfigChanges {
     private record Edited(Waiting waiting, String diff) {}
 
     /** What a change consults besides the configuration. */
-    public record Services(
-            ClusterView cluster,
-            ClusterUsage usage,
-            CertificateService certificates,
-            RevocationService revocations,
-            ConsumerStore consumers,
-            InheritedState inherited) {}
+    public record Services(ClusterView cluster, ClusterUsage usage, ConsumerStore consumers, ChangeChecks checks) {}
 
     ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking) {
         this.ports = ports;
@@ -369,7 +360,7 @@ public final class ConfigChanges {
         StoredConsumers stored = ports.consumers().consumers();
         List<String> warnings = new ArrayList<>(Warnings.of(next.document(), stored::has));
         warnings.addAll(ConsumerMove.warnings(stored, next.document()));
-        warnings.addAll(ports.certificates().warnings(next.document()));
+        warnings.addAll(ports.checks().warnings(next.document()));
         warnings.addAll(PlanChanges.warnings(base.document(), next.document()));
         Optional<Pending> pending = Parts.pendingOf(next.text());
         if (accepted.revision() == base.revision() && pending.isPresent()) {
@@ -397,7 +388,7 @@ public final class ConfigChanges {
         RestoredAccess access = new RestoredAccess(
                 applied.before().document(),
                 applied.after().document(),
-                new RestoredAccess.Revoked(revoked(Kind.CONSUMER), revoked(Kind.API_KEY), revoked(Kind.SIGNATURE_KEY)),
+                ports.checks().revoked(),
                 Instant.now());
         if (access.needsHistory()) {
             for (ConfigService.Revision earlier :
@@ -415,17 +406,12 @@ public final class ConfigChanges {
         return access.actions();
     }
 
-    private Predicate<String> revoked(Kind kind) {
-        RevocationService revocations = ports.revocations();
-        return value -> revocations.find(revocations.idOf(kind, value)).isPresent();
-    }
-
     /** Blocks in a dry run. */
     private List<String> warnings(ChangeOptions options, Applied applied) {
         if (!options.dryRun()) {
             return applied.warnings();
         }
-        List<String> inherited = ports.inherited()
+        List<String> inherited = new InheritedState(ports.checks().counts(), ports.usage(), ports.consumers().consumers())
                 .warnings(applied.before().document(), applied.after().document())
                 .join();
         return Stream.concat(applied.warnings().stream(), inherited.stream()).toList();

@@ -2,17 +2,9 @@ package io.weir.node.configuration;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.model.Policy;
-import io.weir.config.model.RequestKey;
-import io.weir.node.budget.BudgetPolicy;
-import io.weir.node.budget.Budgets;
 import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.state.LimitQuery;
+import io.weir.node.feature.ChangeChecks;
 import io.weir.node.usage.ClusterUsage;
-import io.weir.protocol.admin.LimitView;
-import io.weir.protocol.admin.SpendReport;
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,14 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A configured consumer is known by its name. This finds what a change would pass on to one that is new under its name. Never blocks. */
-public record InheritedState(LimitQuery limits, Budgets budgets, ClusterUsage usage, StoredConsumers stored) {
+record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, StoredConsumers stored) {
     static final int MAX_CONSUMERS = 50;
 
-    /** Of quotas, and of budgets, for each consumer. */
+    /** Of each module, for each consumer. */
     private static final int MAX_POLICIES = 20;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final List<RequestKey> BY_CONSUMER = List.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
 
     /** Never fails. */
     CompletableFuture<List<String>> warnings(GatewayConfig before, GatewayConfig after) {
@@ -73,40 +64,7 @@ public record InheritedState(LimitQuery limits, Budgets budgets, ClusterUsage us
     }
 
     private CompletableFuture<List<String>> counts(Consumer consumer, GatewayConfig config) {
-        byte[] key = consumer.key().getBytes(StandardCharsets.UTF_8);
-        String plan = consumer.plan().orElse("");
-        Stream<CompletionStage<List<String>>> ofQuotas = policies(config, Policy.RateLimit.class)
-                .filter(limit -> limit.keys().equals(BY_CONSUMER))
-                .map(limit -> limit.forPlan(plan))
-                .filter(limit -> limit.allowance().quota().isPresent())
-                .limit(MAX_POLICIES)
-                .map(limit -> limits.limit(limit, key, consumer.name()).thenApply(InheritedState::ofQuota));
-        Stream<CompletionStage<List<String>>> ofBudgets = Stream.concat(
-                        config.plan(plan).flatMap(BudgetPolicy::of).stream(), policies(config, BudgetPolicy.class))
-                .filter(budget -> budget.keys().equals(BY_CONSUMER))
-                .limit(MAX_POLICIES)
-                .map(budget -> budgets.view(budget, key, consumer.name(), plan).thenApply(InheritedState::ofBudget));
-        return concat(Stream.concat(ofQuotas, ofBudgets));
-    }
-
-    private static <P> Stream<P> policies(GatewayConfig config, Class<P> type) {
-        return config.policies().stream().filter(type::isInstance).map(type::cast);
-    }
-
-    private static List<String> ofQuota(LimitView view) {
-        LimitView.Quota quota = view.quota();
-        return quota != null && quota.used() > 0 ? List.of("a count of the quota " + view.policy()) : List.of();
-    }
-
-    private static List<String> ofBudget(SpendReport.Budget view) {
-        List<String> found = new ArrayList<>();
-        if (new BigDecimal(view.spent()).signum() > 0) {
-            found.add("spending of the budget " + view.policy());
-        }
-        if (new BigDecimal(view.added()).signum() > 0) {
-            found.add("a top-up of the budget " + view.policy());
-        }
-        return found;
+        return concat(kept.stream().flatMap(counts -> counts.of(consumer, config).limit(MAX_POLICIES)));
     }
 
     private static List<String> warning(Consumer consumer, List<String> counts, Set<String> withUsage) {

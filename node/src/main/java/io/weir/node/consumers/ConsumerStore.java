@@ -43,7 +43,7 @@ public final class ConsumerStore {
     private final StoredConsumers consumers;
     private final Log log;
     private final Supplier<List<Consumer>> configuration;
-    private final Function<Consumer.SignatureKey, Optional<String>> keyProblem;
+    private final KeyCheck keyCheck;
     private final Executor blocking;
     private final Executor lingering;
     private final Queue<Waiting<?>> queue = new ArrayDeque<>();
@@ -122,17 +122,22 @@ public final class ConsumerStore {
         }
     }
 
-    /** @param keyProblem why a signature key cannot be used */
+    /** Provided by the module that verifies signatures. */
+    public interface KeyCheck {
+        /** Why the key cannot be used. */
+        Optional<String> problem(Consumer.SignatureKey key);
+    }
+
     public ConsumerStore(
             StoredConsumers consumers,
             Log log,
             Supplier<List<Consumer>> configuration,
-            Function<Consumer.SignatureKey, Optional<String>> keyProblem,
+            KeyCheck keyCheck,
             Executor blocking) {
         this.consumers = consumers;
         this.log = log;
         this.configuration = configuration;
-        this.keyProblem = keyProblem;
+        this.keyCheck = keyCheck;
         this.blocking = blocking;
         lingering = CompletableFuture.delayedExecutor(LINGER_MILLIS, TimeUnit.MILLISECONDS, blocking);
     }
@@ -179,7 +184,7 @@ public final class ConsumerStore {
                                 + ", and stored consumers have no such values.",
                         "the PEM text of a public key. A consumer with a shared secret belongs in the configuration");
             }
-            keyProblem.apply(key).ifPresent(problem -> {
+            keyCheck.problem(key).ifPresent(problem -> {
                 throw AdminException.badRequest(
                         "signature-keys",
                         "The key " + key.id() + " cannot be used: " + problem + ".",

@@ -5,18 +5,22 @@ import io.weir.config.model.Route.Match;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.auth.AuthFilters;
+import io.weir.node.auth.token.OwnIssuer;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.node.secrets.Sealer;
-import io.weir.node.state.CoreModule;
+import io.weir.node.secrets.Vault;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The target {@code token-endpoint}, and the routes of its metadata and key set. */
-public final class IssuerModule implements CoreModule {
+public final class IssuerModule implements NodeModule {
     /** About a second of signing on one core. */
     private static final int MAX_WAITING = 512;
 
@@ -88,5 +92,12 @@ public final class IssuerModule implements CoreModule {
                     .map(endpoint ->
                             new SideRoute(name, match.beside(path.apply(endpoint)), filter.apply(endpoint, match))));
         }
+    }
+
+    @Override
+    public void joined(NodeContext node) {
+        SigningKeys.Store keys = new SigningKeys.Store(node.get(Vault.class), node.blocking(), InstantSource.system(), System::nanoTime);
+        node.provide(SigningKeys.Store.class, keys);
+        node.provide(OwnIssuer.Directory.class, keys);
     }
 }

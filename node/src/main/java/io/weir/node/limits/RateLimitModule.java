@@ -1,24 +1,26 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.RateLimitReader;
-import io.weir.node.admin.AdminExtension;
-import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.NodeModule;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
+import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.NodeServices;
 import io.weir.node.state.Replaying;
-import io.weir.node.state.Snapshots;
 import io.weir.node.state.Thresholds;
-import io.weir.node.support.Metrics;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
+import io.weir.protocol.admin.LimitView;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,10 +28,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policy {@code rate-limit}. */
 public final class RateLimitModule implements NodeModule {
+    private static final List<RequestKey> BY_CONSUMER = List.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
+
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(RateLimitReader.KIND.uses(
@@ -82,19 +85,30 @@ public final class RateLimitModule implements NodeModule {
     }
 
     @Override
-    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        ClusterLimits limits = node.get(ClusterLimits.class);
-        node.get(Snapshots.class).onRemoval(limits::retain);
-        limits.registerMetrics(metrics);
-        return node.with(Limiters.class, limits).with(LimitQuery.class, limits);
+    public void start(NodeContext node) {
+        ClusterLimits limits = node.provide(ClusterLimits.class, ClusterLimits.start(node.system(), InstantSource.system(), node.get(FormerQuotas.class)));
+        node.snapshots().onRemoval(limits::retain);
+        limits.registerMetrics(node.metrics());
+        node.provide(Limiters.class, limits);
+        node.provide(LimitQuery.class, limits);
     }
 
     @Override
-    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
-        LimitQuery limits = node.get(LimitQuery.class);
-        StoredConsumers stored = node.get(StoredConsumers.class);
-        return List.of(
-                new LimitResource(config, limits, stored),
-                new ConsumerLimitsResource(limits, node.get(ClusterUsage.class), stored, node.get(ConsumerKeys.class)));
+    public void addAdmin(AdminParts admin) {
+        LimitQuery limits = admin.get(LimitQuery.class);
+        StoredConsumers stored = admin.get(StoredConsumers.class);
+        admin.add(new LimitResource(admin.config(), limits, stored));
+        admin.add(new ConsumerLimitsResource(limits, admin.get(ClusterUsage.class), stored, admin.get(ConsumerKeys.class)));
+        admin.changes().addCounts((consumer, config) -> config.policies().stream()
+            .filter(Policy.RateLimit.class::isInstance).map(Policy.RateLimit.class::cast)
+            .filter(limit -> limit.keys().equals(BY_CONSUMER))
+            .map(limit -> limit.forPlan(consumer.plan().orElse("")))
+            .filter(limit -> limit.allowance().quota().isPresent())
+            .map(limit -> limits.limit(limit, consumer.key().getBytes(StandardCharsets.UTF_8), consumer.name()).thenApply(RateLimitModule::ofQuota)));
+    }
+
+    private static List<String> ofQuota(LimitView view) {
+        LimitView.Quota quota = view.quota();
+        return quota != null && quota.used() > 0 ? List.of("a count of the quota " + view.policy()) : List.of();
     }
 }

@@ -4,19 +4,15 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ErrorPolicyReader;
 import io.weir.config.parse.PolicyKind;
-import io.weir.node.admin.AdminExtension;
-import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.NodeModule;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.node.protection.AddressFilter.MaintenanceFilter;
 import io.weir.node.state.MaintenanceService;
-import io.weir.node.state.NodeServices;
-import io.weir.node.state.Snapshots;
-import io.weir.node.support.Metrics;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policy {@code maintenance}. Those of listeners become filters of every route, because a route can serve any listener. */
 public final class MaintenanceModule implements NodeModule {
@@ -39,14 +35,14 @@ public final class MaintenanceModule implements NodeModule {
     }
 
     @Override
-    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        ClusterMaintenance maintenance =
-                ClusterMaintenance.start(system, node.get(Snapshots.class).maintenance());
-        return node.with(MaintenanceService.class, maintenance).awaiting(maintenance::caughtUp);
+    public void start(NodeContext node) {
+        ClusterMaintenance maintenance = ClusterMaintenance.start(node.system(), node.snapshots().maintenance());
+        node.provide(MaintenanceService.class, maintenance);
+        node.readyWhen(maintenance::caughtUp);
     }
 
     @Override
-    public List<AdminExtension> resources(ActorSystem<?> system, NodeServices node, ConfigService config) {
-        return List.of(new MaintenanceResource(config, node.get(MaintenanceService.class)));
+    public void addAdmin(AdminParts admin) {
+        admin.add(new MaintenanceResource(admin.config(), admin.get(MaintenanceService.class)));
     }
 }

@@ -7,18 +7,16 @@ import io.weir.config.model.Use;
 import io.weir.config.model.Uses;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.node.admin.NodeModule;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.node.log.Command;
-import io.weir.node.state.NodeServices;
-import io.weir.node.support.Metrics;
 import io.weir.policy.api.Stage;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The policy {@code models}. */
 public final class ModelsModule implements NodeModule {
@@ -80,11 +78,10 @@ public final class ModelsModule implements NodeModule {
     }
 
     @Override
-    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        ClusterLog log = ClusterLog.get(system);
-        ProviderPauses pauses = new ProviderPauses(InstantSource.system());
+    public void start(NodeContext node) {
+        ClusterLog log = ClusterLog.get(node.system());
+        ProviderPauses pauses = node.provide(ProviderPauses.class, new ProviderPauses(InstantSource.system()));
         log.subscribe(ProviderPauses.SET, pauses::onShared);
         pauses.shareThrough(changes -> log.publish(Command.of(ProviderPauses.SET, changes)));
-        return node.with(ProviderPauses.class, pauses);
     }
 }

@@ -9,12 +9,12 @@ import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.parse.Suggestion;
-import io.weir.node.admin.NodeModule;
 import io.weir.node.auth.Revocations;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.consumers.ConsumerStore;
-import io.weir.node.state.NodeServices;
-import io.weir.node.support.Metrics;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
@@ -27,9 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The target {@code portal} of routes. */
+/** The target {@code portal} of routes, and the sign-ups of its customers. */
 public final class PortalModule implements NodeModule {
     private static final int MAX_LOGO_BYTES = 256 * 1024;
 
@@ -152,9 +151,12 @@ public final class PortalModule implements NodeModule {
     }
 
     @Override
-    public NodeServices start(ActorSystem<?> system, NodeServices node, Metrics metrics) {
-        return node.with(
-                PortalServices.class,
-                new PortalServices(node.get(ConsumerStore.class), new ClusterReports(node), InstantSource.system()));
+    public void start(NodeContext node) {
+        node.provide(PortalServices.class, new PortalServices(node.get(ConsumerStore.class), new ClusterReports(node.services()), InstantSource.system()));
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        admin.add(new SignUpResource(admin.get(ConsumerStore.class), admin.blocking()));
     }
 }

@@ -11,7 +11,6 @@ import io.weir.config.model.Route.Action;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
 import io.weir.config.model.Upstream;
-import io.weir.node.pages.ErrorPages;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.state.Callers;

@@ -6,7 +6,6 @@ import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Upstream;
-import io.weir.node.pages.ErrorPages;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.CoreModule.CoreRoute;
 import io.weir.node.state.Routing;

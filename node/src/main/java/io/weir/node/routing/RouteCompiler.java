@@ -14,8 +14,6 @@ import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
-import io.weir.node.auth.token.Sessions;
-import io.weir.node.pages.ErrorPages;
 import io.weir.node.routing.decide.GuardedRoute;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.PathGuards;

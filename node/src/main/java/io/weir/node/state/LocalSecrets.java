@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
@@ -74,4 +75,16 @@ public final class LocalSecrets implements Secrets {
         }
         return bytes;
     }
+
+    /** The base directory for relative paths in the configuration. */
+    public static Path folder(NodeSettings settings) {
+        Path parent = settings.document()
+                .map(Path::toAbsolutePath)
+                .map(Path::getParent)
+                .orElse(null);
+        return parent == null ? settings.dataDir().toAbsolutePath() : parent;
+    }
+
+    /** The service that reads {@code secret:ID}. */
+    public record OfCluster(Secrets secrets) {}
 }

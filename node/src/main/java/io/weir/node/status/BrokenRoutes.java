@@ -95,7 +95,7 @@ final class BrokenRoutes {
                 .map(Revision::id)
                 .collect(Collectors.joining(", "));
         return Optional.of(new Finding(
-                Findings.WARNING,
+                Finding.WARNING,
                 "revision",
                 first.id(),
                 "may have broken requests that " + route + " served before: " + percent(latest)

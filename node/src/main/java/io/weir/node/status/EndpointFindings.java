@@ -36,7 +36,7 @@ final class EndpointFindings {
                             .toList());
                     return upstream.getValue().stream().flatMap(row -> trouble(row.figures(), usual).stream()
                             .map(text -> new Finding(
-                                    Findings.WARNING,
+                                    Finding.WARNING,
                                     "endpoint",
                                     upstream.getKey() + "/" + endpoint(row),
                                     text,

@@ -1,119 +1,35 @@
 package io.weir.node.status;
 
 import io.weir.config.parse.Parts;
-import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.Voters;
-import io.weir.node.concurrency.HoldService;
-import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
-import io.weir.node.state.UpstreamCredentials;
-import io.weir.node.state.UpstreamPlan;
-import io.weir.node.x509.decide.ExpiryLevel;
-import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
-import io.weir.protocol.admin.ErrorsReport;
-import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides what counts as wrong, and words it. Pure. */
 final class Findings {
-    static final String CRITICAL = "critical";
-    static final String WARNING = "warning";
-    private static final int EXPIRY_WARNING_DAYS = 14;
-    private static final Duration RECENT_ERROR = Duration.ofMinutes(15);
-    private static final int MAX_ERRORS = 5;
     private static final Duration ROLLBACK_TIME = Duration.ofSeconds(10);
-    private static final int MAX_ENDPOINTS = 3;
 
     private Findings() {}
-
-    static Finding ofOutage(HealthService.Outage outage) {
-        int down = outage.reasons().size();
-        String reasons = outage.reasons().entrySet().stream()
-                .limit(MAX_ENDPOINTS)
-                .map(endpoint -> endpoint.getValue() + " (" + endpoint.getKey() + ")")
-                .collect(Collectors.joining(", ", "", down > MAX_ENDPOINTS ? ", and more" : ""));
-        return new Finding(
-                down == outage.endpoints() ? CRITICAL : WARNING,
-                "upstream",
-                outage.upstream(),
-                down + " of " + count(outage.endpoints(), "endpoint") + " down: " + reasons,
-                outage.since().toString(),
-                "");
-    }
-
-    /** The upstreams whose endpoints are all drained. */
-    static List<Finding> ofDrained(List<HealthService.EndpointHealth> endpoints) {
-        Map<String, Boolean> drained = new TreeMap<>();
-        endpoints.forEach(endpoint -> drained.merge(endpoint.upstream(), endpoint.draining(), Boolean::logicalAnd));
-        return drained.entrySet().stream()
-                .filter(Map.Entry::getValue)
-                .map(upstream -> new Finding(CRITICAL, "upstream", upstream.getKey(), "all endpoints drained", "", ""))
-                .toList();
-    }
-
-    static List<Finding> ofWebhooks(EventsReport.Webhooks report) {
-        return report.webhooks().stream()
-                .filter(webhook -> !webhook.problem().isEmpty())
-                .map(webhook -> new Finding(
-                        WARNING,
-                        "webhook",
-                        webhook.name(),
-                        "has not accepted events: " + webhook.problem(),
-                        webhook.since(),
-                        ""))
-                .toList();
-    }
-
-    static List<Finding> ofCredentials(Collection<UpstreamPlan> upstreams) {
-        List<Finding> found = new ArrayList<>();
-        for (UpstreamPlan upstream : upstreams) {
-            Optional.ofNullable(upstream.credentials())
-                    .flatMap(UpstreamCredentials::failure)
-                    .ifPresent(failure -> found.add(new Finding(
-                            failure.critical() ? CRITICAL : WARNING,
-                            "upstream",
-                            upstream.name(),
-                            failure.text(),
-                            failure.since().truncatedTo(ChronoUnit.SECONDS).toString(),
-                            "")));
-        }
-        return found;
-    }
-
-    static List<Finding> ofHolds(Map<String, HoldService.Hold> holds, Instant now) {
-        return holds.entrySet().stream()
-                .filter(hold -> hold.getValue().until().isAfter(now))
-                .map(hold -> new Finding(
-                        WARNING,
-                        "upstream",
-                        hold.getKey(),
-                        "on hold until " + hold.getValue().until(),
-                        "",
-                        ""))
-                .toList();
-    }
 
     static Finding ofPending(Parts.Pending pending, Instant now) {
         Instant deadline = Instant.ofEpochMilli(pending.deadlineMillis());
         boolean overdue = now.isAfter(deadline.plus(ROLLBACK_TIME));
         return new Finding(
-                overdue ? CRITICAL : WARNING,
+                overdue ? Finding.CRITICAL : Finding.WARNING,
                 "confirmation",
                 String.join(", ", pending.parts()),
                 "change by " + pending.by() + " not confirmed: "
@@ -130,7 +46,7 @@ final class Findings {
                 .filter(rollout -> rollout.state().equals("rolled-back"))
                 .filter(rollout -> Instant.parse(rollout.since()).isAfter(now.minus(Duration.ofHours(1))))
                 .map(rollout -> new Finding(
-                        WARNING,
+                        Finding.WARNING,
                         "rollout",
                         rollout.route(),
                         "back on " + rollout.from() + ": " + rollout.detail(),
@@ -150,20 +66,20 @@ final class Findings {
 
             Long revision = member.revision();
             if (member.self() && cluster.isolated()) {
-                found.add(ofNode(CRITICAL, name, "isolated: it cannot reach a majority and rejects changes"));
+                found.add(ofNode(Finding.CRITICAL, name, "isolated: it cannot reach a majority and rejects changes"));
             } else if (!member.reachable()) {
-                found.add(ofNode("edge".equals(member.role()) ? WARNING : CRITICAL, name, "unreachable"));
+                found.add(ofNode("edge".equals(member.role()) ? Finding.WARNING : Finding.CRITICAL, name, "unreachable"));
             } else if (!member.status().equals("up")) {
-                found.add(ofNode(WARNING, name, member.status()));
+                found.add(ofNode(Finding.WARNING, name, member.status()));
             } else if (revision == null) {
-                found.add(ofNode(WARNING, name, "no reply: it is starting, overloaded, or of an earlier release"));
+                found.add(ofNode(Finding.WARNING, name, "no reply: it is starting, overloaded, or of an earlier release"));
             } else if (revision < newest) {
-                found.add(ofNode(WARNING, name, "runs revision " + revision + " instead of " + newest));
+                found.add(ofNode(Finding.WARNING, name, "runs revision " + revision + " instead of " + newest));
             }
         }
         cluster.cutOff()
                 .forEach(name -> found.add(
-                        ofNode(WARNING, name, "removed as unreachable: it may still serve with an old configuration")));
+                        ofNode(Finding.WARNING, name, "removed as unreachable: it may still serve with an old configuration")));
         lost.forEach((name, since) -> {
             if (!cluster.cutOff().contains(name)) {
                 boolean votes =
@@ -171,16 +87,16 @@ final class Findings {
                 String text = votes
                         ? "lost: it stopped replying, and " + stillVotes(name)
                         : "lost: it stopped replying and was removed";
-                found.add(new Finding(WARNING, "node", name, text, since.toString(), ""));
+                found.add(new Finding(Finding.WARNING, "node", name, text, since.toString(), ""));
             }
         });
         for (ClusterReport.Voter voter : cluster.voters()) {
             String name = voter.name();
             if (!voter.problem().isEmpty()) {
-                found.add(ofNode(WARNING, name, voter.problem()));
+                found.add(ofNode(Finding.WARNING, name, voter.problem()));
             } else if (!voter.present()
                     && found.stream().noneMatch(other -> other.name().equals(name))) {
-                found.add(ofNode(WARNING, name, "away: it " + stillVotes(name)));
+                found.add(ofNode(Finding.WARNING, name, "away: it " + stillVotes(name)));
             }
         }
         ofZones(cluster.members()).ifPresent(found::add);
@@ -197,7 +113,7 @@ final class Findings {
         }
         String zone = ofCores.iterator().next();
         return Optional.of(new Finding(
-                WARNING,
+                Finding.WARNING,
                 "zone",
                 zone,
                 "has all core nodes: its failure stops all changes. Replace a core node by one in "
@@ -229,13 +145,13 @@ final class Findings {
         List<Finding> found = new ArrayList<>();
         byNode.forEach((node, figures) -> {
             ofDisk(node, figures).ifPresent(found::add);
-            figures.pluginProblems().forEach(plugin -> found.add(ofNode(WARNING, node, plugin)));
+            figures.pluginProblems().forEach(plugin -> found.add(ofNode(Finding.WARNING, node, plugin)));
             if (!figures.configFailure().isEmpty()) {
                 found.add(ofConfigFailure(node, figures.configFailure()));
             }
             figures.controller()
                     .ifPresent(problem -> found.add(new Finding(
-                            WARNING,
+                            Finding.WARNING,
                             "node",
                             node,
                             problem.text(),
@@ -255,7 +171,7 @@ final class Findings {
                             "low on memory: %d of the %d requests that its heap holds are in progress")
                     .ifPresent(found::add);
             if (has.shedding()) {
-                found.add(ofNode(CRITICAL, node, "low on CPU: it rejects the requests that it has no time for"));
+                found.add(ofNode(Finding.CRITICAL, node, "low on CPU: it rejects the requests that it has no time for"));
             }
             ofShare(node, has.sockets(), has.maxSockets(), "low on sockets: %d of %d are open")
                     .ifPresent(found::add);
@@ -272,117 +188,23 @@ final class Findings {
         String disk = "the disk of " + figures.dataDir();
         return Optional.of(
                 free < 1 << 20
-                        ? ofNode(CRITICAL, node, disk + " is full: changes cannot be stored")
-                        : ofNode(WARNING, node, disk + " is nearly full: " + (free >> 20) + " MiB free"));
+                        ? ofNode(Finding.CRITICAL, node, disk + " is full: changes cannot be stored")
+                        : ofNode(Finding.WARNING, node, disk + " is nearly full: " + (free >> 20) + " MiB free"));
     }
 
     private static Optional<Finding> ofShare(String node, long used, long max, String text) {
-        String severity = used >= max - max / 8 ? CRITICAL : WARNING;
+        String severity = used >= max - max / 8 ? Finding.CRITICAL : Finding.WARNING;
         return used > max - max / 4 ? Optional.of(ofNode(severity, node, text.formatted(used, max))) : Optional.empty();
     }
 
     static Finding ofConfigFailure(String node, String reason) {
         return ofNode(
-                CRITICAL,
+                Finding.CRITICAL,
                 node,
                 "configuration not applied: " + reason.lines().findFirst().orElse(""));
     }
 
     static Finding ofNode(String severity, String name, String text) {
         return new Finding(severity, "node", name, text, "", "");
-    }
-
-    static Optional<Finding> ofCertificate(CertificateService.Status certificate, Instant now) {
-        if (!certificate.live()) {
-            return Optional.empty();
-        }
-        String reason = certificate
-                .order()
-                .map(CertificateService.Order::problem)
-                .filter(problem -> !problem.isEmpty())
-                .orElse(certificate.problem());
-        if (certificate.chain().isEmpty()) {
-            return certificate(CRITICAL, certificate, "not available", reason, "");
-        }
-        Instant end = ExpiryLevel.end(certificate.chain());
-        if (end.isBefore(now)) {
-            return certificate(CRITICAL, certificate, "expired", reason, end.toString());
-        }
-        long days = Duration.between(now, end).toDays();
-        // ACME certificates may be short-lived by design.
-        boolean renews =
-                certificate.order().filter(order -> order.failures() == 0).isPresent();
-        if (days < EXPIRY_WARNING_DAYS && !renews) {
-            return days == 0
-                    ? certificate(CRITICAL, certificate, "expires within a day", reason, "")
-                    : certificate(WARNING, certificate, "expires in " + count(days, "day"), reason, "");
-        }
-        return reason.isEmpty() ? Optional.empty() : certificate(WARNING, certificate, "needs attention", reason, "");
-    }
-
-    private static Optional<Finding> certificate(
-            String severity, CertificateService.Status certificate, String state, String reason, String since) {
-        return Optional.of(new Finding(
-                severity,
-                "certificate",
-                certificate.name(),
-                reason.isEmpty() ? state : state + ": " + reason,
-                since,
-                ""));
-    }
-
-    static List<Finding> ofAlerts(AlertsReport report) {
-        return report.alerts().stream()
-                .filter(alert -> alert.state().equals("firing"))
-                .map(alert ->
-                        new Finding(CRITICAL, "alert", alert.name(), "firing: " + alert.summary(), alert.since(), ""))
-                .toList();
-    }
-
-    /** The latest failures that nobody has resolved or muted. Errors that clients cause are part of normal operation. */
-    static List<Finding> ofErrors(ErrorsReport report, Instant now) {
-        return report.groups().stream()
-                .filter(group -> !group.byClient())
-                .filter(group -> group.state().equals("open") || group.state().equals("regressed"))
-                .filter(group -> Instant.parse(group.last()).isAfter(now.minus(RECENT_ERROR)))
-                .limit(MAX_ERRORS)
-                .map(group -> ofError(group, now))
-                .toList();
-    }
-
-    private static Finding ofError(ErrorsReport.Group group, Instant now) {
-        long quietMinutes = Duration.between(Instant.parse(group.last()), now).toMinutes();
-        boolean regressed = group.state().equals("regressed");
-        String text = (regressed
-                        ? "failing again with revision " + group.revision()
-                        : count(group.count(), "failed request") + " in all")
-                + ": " + cause(group)
-                + (group.endpoint().isEmpty() ? "" : " (" + group.endpoint() + ")")
-                + group.consumers().stream()
-                        .filter(affected -> affected.count() == group.count()
-                                && !affected.consumer().isEmpty())
-                        .map(affected -> ", only for " + affected.consumer())
-                        .findFirst()
-                        .orElse("")
-                + (quietMinutes >= 2 ? "; none for " + quietMinutes + " minutes" : "");
-        return new Finding(
-                WARNING,
-                "error",
-                group.route().isEmpty() ? "(no route)" : group.route(),
-                text,
-                regressed ? group.regressedAt() : group.first(),
-                group.id());
-    }
-
-    /** A cause of one word names a policy or a reason, and means little without the type. */
-    private static String cause(ErrorsReport.Group group) {
-        if (group.cause().isEmpty()) {
-            return "status " + group.status();
-        }
-        return group.cause().contains(" ") ? group.cause() : group.type() + ", " + group.cause();
-    }
-
-    private static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -29,7 +29,7 @@ final class RevisionFindings {
                                     long percent = Math.round(
                                             100.0 * count / byRoute.total().requests());
                                     return new Finding(
-                                            percent >= 5 && count >= 5 ? Findings.CRITICAL : Findings.WARNING,
+                                            percent >= 5 && count >= 5 ? Finding.CRITICAL : Finding.WARNING,
                                             "revision",
                                             Long.toString(route.revision()),
                                             "left requests without a route: " + count
@@ -56,7 +56,7 @@ final class RevisionFindings {
                 .filter(revision -> Instant.ofEpochMilli(revision.atMillis()).isAfter(now.minus(RECENT)))
                 .max(Comparator.comparingLong(ConfigService.Revision::number))
                 .map(revision -> new Finding(
-                        Findings.WARNING,
+                        Finding.WARNING,
                         "revision",
                         revision.id(),
                         "is an automatic rollback: " + revision.note().message(),

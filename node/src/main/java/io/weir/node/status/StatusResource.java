@@ -8,18 +8,12 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminStreams;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.alerts.ClusterAlerts;
-import io.weir.node.certificates.CertificateService;
-import io.weir.node.concurrency.HoldService;
-import io.weir.node.errors.ClusterErrors;
-import io.weir.node.events.EventReports;
+import io.weir.node.feature.StatusChecks;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.NodeCalls;
-import io.weir.node.state.Snapshots;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
-import io.weir.protocol.admin.BackupsReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport;
@@ -35,7 +29,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,20 +49,11 @@ public final class StatusResource implements AdminExtension {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
     private static final Duration PART_TIMEOUT = Duration.ofSeconds(5);
-    private static final ClusterErrors.Query FAILURES = new ClusterErrors.Query(
-            Set.of("open", "regressed"),
-            Set.of("5xx", "reset"),
-            "",
-            "",
-            "",
-            Instant.EPOCH,
-            Instant.ofEpochMilli(Long.MAX_VALUE),
-            20);
 
     private final InstantSource clock;
     private final ClusterUsage usage;
     private final HealthService health;
-    private final CertificateService certificates;
+    private final StatusChecks ofModules;
     private CompletableFuture<List<ConfigService.Revision>> history = CompletableFuture.completedFuture(List.of());
 
     private final Part<LastMinute> lastMinute;
@@ -79,60 +63,24 @@ public final class StatusResource implements AdminExtension {
     /** @param resources those of the nodes that reply, by name */
     public StatusResource(
             ClusterUsage usage,
-            ClusterErrors errors,
-            ClusterAlerts alerts,
             HealthService health,
-            CertificateService certificates,
+            StatusChecks ofModules,
             Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
             Supplier<CompletionStage<RolloutsReport>> rollouts,
-            HoldService holds,
             Supplier<FormerRoutes> former,
             InstantSource clock) {
-        checks.put(
-                "holds",
-                new Part<>(() -> CompletableFuture.completedFuture(Findings.ofHolds(holds.holds(), clock.instant()))));
         this.rollouts = new Part<>(rollouts);
         checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;
         this.usage = usage;
         this.health = health;
-        this.certificates = certificates;
+        this.ofModules = ofModules;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
-        checks.put("errors", new Part<>(() -> errors.list(FAILURES)
-                .thenApply(report -> Findings.ofErrors(report, clock.instant()))));
         checks.put("endpoints", new Part<>(() -> usage.stored(
                         recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT))
                 .thenApply(EndpointFindings::of)));
         checks.put("routes", new Part<>(() -> usage.stored(recent(clock.instant(), Dimension.ROUTE, Dimension.OUTCOME))
                 .thenApply(report -> RevisionFindings.ofUnrouted(report, former.get()))));
-        checks.put("alerts", new Part<>(() -> alerts.report().thenApply(Findings::ofAlerts)));
-    }
-
-    /** Also reports the upstreams that cannot get their credentials. */
-    public StatusResource withCredentials(Snapshots snapshots) {
-        checks.put(
-                "credentials",
-                new Part<>(() -> CompletableFuture.completedFuture(
-                        Findings.ofCredentials(snapshots.current().upstreams().values()))));
-        return this;
-    }
-
-    public StatusResource withStorage(Supplier<CompletionStage<List<Finding>>> problems) {
-        checks.put("state of the disks", new Part<>(problems));
-        return this;
-    }
-
-    public StatusResource withBackups(Supplier<BackupsReport> schedules) {
-        checks.put(
-                "backups",
-                new Part<>(
-                        () -> CompletableFuture.completedFuture(schedules.get().findings())));
-        return this;
-    }
-
-    public StatusResource withWebhooks(EventReports events) {
-        checks.put("webhooks", new Part<>(() -> events.webhooks().thenApply(Findings::ofWebhooks)));
-        return this;
     }
 
     @Override
@@ -143,11 +91,7 @@ public final class StatusResource implements AdminExtension {
                         .toList())));
         checks.put(
                 "effects of changes", new Part<>(() -> history(ports.config()).thenCompose(this::brokenRoutes)));
-        checks.put(
-                "certificates",
-                new Part<>(() -> CompletableFuture.completedFuture(certificates.list().stream()
-                        .flatMap(certificate -> Findings.ofCertificate(certificate, clock.instant()).stream())
-                        .toList())));
+        ofModules.slow().forEach((subject, check) -> checks.put(subject, new Part<>(check)));
         routes.add("GET", "/v1/status", AdminRole.VIEWER, "members, revision, and what is wrong now", call -> {
             call.allowQuery();
             return refresh(cluster, Duration.ZERO).thenApply(done -> AdminResponses.json(200, report(ports, cluster)));
@@ -224,17 +168,16 @@ public final class StatusResource implements AdminExtension {
         if (!ports.config().failure().isEmpty()) {
             problems.add(Findings.ofConfigFailure(self, ports.config().failure()));
         } else if (revision == 0) {
-            problems.add(Findings.ofNode(Findings.WARNING, self, "no configuration: send one with PUT /v1/config"));
+            problems.add(Findings.ofNode(Finding.WARNING, self, "no configuration: send one with PUT /v1/config"));
         }
         Parts.pendingOf(ports.config().live().configuration().text())
                 .ifPresent(pending -> problems.add(Findings.ofPending(pending, clock.instant())));
         List<RolloutsReport.Rollout> known =
                 rollouts.latest.map(RolloutsReport::rollouts).orElse(List.of());
         problems.addAll(Findings.ofRollouts(known, clock.instant()));
-        health.outages().forEach(outage -> problems.add(Findings.ofOutage(outage)));
-        problems.addAll(Findings.ofDrained(health.endpoints()));
+        problems.addAll(ofModules.readQuick());
         checks.forEach((name, part) -> problems.addAll(part.latest.orElseGet(
-                () -> List.of(Findings.ofNode(Findings.WARNING, self, "cannot read the " + name + " now")))));
+                () -> List.of(Findings.ofNode(Finding.WARNING, self, "cannot read the " + name + " now")))));
         problems.sort(Comparator.comparing(Finding::severity)
                 .thenComparing(finding -> finding.kind().equals("error"))
                 .thenComparing(Finding::name)

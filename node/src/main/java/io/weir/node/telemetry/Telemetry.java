@@ -5,6 +5,7 @@ import io.weir.config.formation.OtlpSettings;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.health.HealthService;
+import io.weir.node.state.ExchangeObservers;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.InUse;
 import io.weir.node.state.NodeResources;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * A node's metrics and access log. Loops count in their own arrays, which each scrape sums, so nothing runs between
  * scrapes. Thread-safe, except as noted in {@link TrafficRecorder}.
  */
-public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCloseable {
+public final class Telemetry implements TrafficRecorder.Factory, ExchangeObservers, Metrics, AutoCloseable {
     private final SeriesTable series = new SeriesTable();
     private final VersionCallerTracker versions = new VersionCallerTracker(InstantSource.system());
 
@@ -111,7 +112,7 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
                 observers.stream().map(Supplier::get).toList());
     }
 
-    /** Gives each loop an observer of its ended requests. Call before the loops start. */
+    @Override
     public void observe(Supplier<Consumer<ExchangeRecord>> perLoop) {
         observers.add(perLoop);
     }
@@ -214,7 +215,7 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
         accessLog.reopen();
     }
 
-    /** Runs the task in {@link #close}. */
+    @Override
     public void onClose(Runnable task) {
         closing.add(task);
     }

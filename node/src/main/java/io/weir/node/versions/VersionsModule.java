@@ -2,12 +2,17 @@ package io.weir.node.versions;
 
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.RouteDescription;
-import io.weir.node.state.CoreModule;
+import io.weir.node.consumers.ConsumerKeys;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Stage;
+import java.time.InstantSource;
 
-/** Adapts requests and responses between the versions of an API. */
-public final class VersionsModule implements CoreModule {
+/** Adapts requests and responses between the versions of an API, and reports who calls which. */
+public final class VersionsModule implements NodeModule {
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         BoundedWork workers = AdaptedVersion.workers(gateway.workerPool());
@@ -16,5 +21,18 @@ public final class VersionsModule implements CoreModule {
                 .version()
                 .filter(RouteDescription.Version::isAdapted)
                 .map(version -> AdaptedVersion.of(version.api(), version.own(), gateway.files()).filter(workers)));
+    }
+
+    @Override
+    public void start(NodeContext node) {
+        ClusterTraffic traffic = new ClusterTraffic(node.system(), node.calls(), node.get(TrafficService.VersionCallers.class));
+        node.provide(TrafficService.class, traffic);
+        node.handOver("version-callers", traffic::handOver);
+        node.beforePromotion(traffic::catchUp);
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        admin.add(new VersionResource(admin.config(), admin.get(TrafficService.class), admin.get(ClusterUsage.class), admin.get(ConsumerKeys.class), InstantSource.system()));
     }
 }

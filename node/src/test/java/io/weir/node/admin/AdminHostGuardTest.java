@@ -3,6 +3,7 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.health.FakeHealth;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +91,7 @@ class AdminHostGuardTest {
     void aChangeIsOnlyTakenFromItsOwnPages(String field, int status, String why) throws Exception {
         String response = ask("POST", DRAIN, "Host: admin.example.com:8180\r\n" + field);
         assertThat(status(response)).as(why).isEqualTo(status);
-        assertThat(node.drained.isEmpty()).as(why).isEqualTo(status != 200);
+        assertThat(node.get(FakeHealth.class).drained.isEmpty()).as(why).isEqualTo(status != 200);
         assertThat(status(ask("GET", "/v1/cluster", "Host: admin.example.com:8180\r\n" + field)))
                 .as("reading needs the token, which no page has")
                 .isEqualTo(200);

@@ -10,6 +10,8 @@ import io.weir.config.model.HostPort;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.health.FakeHealth;
+import io.weir.node.limits.FakeLimits;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.WireClient;
 import java.net.BindException;
@@ -152,7 +154,7 @@ class AdminServerTest {
         assertThat(agreed.path("members")).hasSize(2);
         assertThat(agreed.path("members").get(1).path("revision").asLong()).isEqualTo(12);
 
-        node.otherView = "00000000000000bb";
+        node.get(FakeHealth.class).otherView = "00000000000000bb";
         assertThat(json(send(request("/v1/cluster"))).path("healthAgreed").asBoolean(true))
                 .isFalse();
     }
@@ -395,14 +397,14 @@ class AdminServerTest {
     @Test
     void drainingNamesTheNodesThatHaveNotHeardOfIt() throws Exception {
         String endpoint = "/v1/upstreams/orders/endpoints/127.0.0.1:9001";
-        node.drainSpread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
+        node.get(FakeHealth.class).drainSpread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         for (String change : List.of("/drain", "/undrain")) {
             HttpResponse<String> response = send(request(endpoint + change).POST(HttpRequest.BodyPublishers.noBody()));
             assertThat(response.statusCode()).isEqualTo(202);
             assertThat(json(response).path("applied").toString()).isEqualTo("[\"node-1\"]");
             assertThat(json(response).path("missing").toString()).isEqualTo("[\"node-2\"]");
         }
-        node.drainSpread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
+        node.get(FakeHealth.class).drainSpread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
         assertThat(send(request(endpoint + "/drain").POST(HttpRequest.BodyPublishers.noBody()))
                         .statusCode())
                 .isEqualTo(503);
@@ -413,18 +415,18 @@ class AdminServerTest {
         String endpoint = "/v1/upstreams/orders/endpoints/127.0.0.1%3A9001";
         JsonNode drained = json(send(request(endpoint + "/drain").POST(HttpRequest.BodyPublishers.noBody())));
         assertThat(drained.path("draining").asBoolean()).isTrue();
-        assertThat(node.drained).containsExactly("127.0.0.1:9001");
+        assertThat(node.get(FakeHealth.class).drained).containsExactly("127.0.0.1:9001");
         send(request(endpoint + "/undrain").POST(HttpRequest.BodyPublishers.noBody()));
-        assertThat(node.drained).isEmpty();
+        assertThat(node.get(FakeHealth.class).drained).isEmpty();
 
         send(request(endpoint + "/drain?sessions=move").POST(HttpRequest.BodyPublishers.noBody()));
-        assertThat(node.drained).containsExactly("127.0.0.1:9001?sessions=move");
-        node.drained.clear();
+        assertThat(node.get(FakeHealth.class).drained).containsExactly("127.0.0.1:9001?sessions=move");
+        node.get(FakeHealth.class).drained.clear();
         for (String wrong : List.of("/drain?sessions=all", "/drain?session=move", "/undrain?sessions=move")) {
             HttpResponse<String> refused = send(request(endpoint + wrong).POST(HttpRequest.BodyPublishers.noBody()));
             assertThat(refused.statusCode()).as(wrong).isEqualTo(400);
         }
-        assertThat(node.drained).isEmpty();
+        assertThat(node.get(FakeHealth.class).drained).isEmpty();
 
         String misspelled = "/v1/upstreams/odrers/endpoints/127.0.0.1:9001/drain";
         assertThat(json(send(request(misspelled).POST(HttpRequest.BodyPublishers.noBody())))
@@ -443,7 +445,7 @@ class AdminServerTest {
         JsonNode limit = json(send(request("/v1/limits?policy=per-client&key=10.0.0.1")));
         assertThat(limit.path("tokens").asDouble()).isEqualTo(150.5);
         assertThat(limit.path("key").asText()).isEqualTo("10.0.0.1");
-        assertThat(node.lastKey).containsExactly(10, 0, 0, 1);
+        assertThat(node.get(FakeLimits.class).lastKey).containsExactly(10, 0, 0, 1);
     }
 
     @Test

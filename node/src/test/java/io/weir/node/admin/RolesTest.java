@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
+import io.weir.node.health.FakeHealth;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
@@ -183,7 +184,7 @@ class RolesTest {
                 }
             }
         }
-        assertThat(node.drained).as("the operator may").isEmpty();
+        assertThat(node.get(FakeHealth.class).drained).as("the operator may").isEmpty();
     }
 
     private static boolean isForTheConsumerRole(String path, String needed) {
@@ -224,7 +225,7 @@ class RolesTest {
     void whatWasRefusedForTheRoleChangedNothingAndIsNoted() throws Exception {
         String secret = node.tokens.secretOf("looker", AdminRole.VIEWER);
         ask("POST", "/v1/upstreams/orders/endpoints/127.0.0.1:9001/drain", secret);
-        assertThat(node.drained).isEmpty();
+        assertThat(node.get(FakeHealth.class).drained).isEmpty();
         assertThat(node.audit.events).singleElement().satisfies(event -> {
             assertThat(event.who()).isEqualTo("looker");
             assertThat(event.role()).isEqualTo("viewer");

@@ -1,7 +1,12 @@
 package io.weir.node.auth;
 
+import io.weir.node.admin.FakeNode;
 import io.weir.node.auth.Revocations.SessionRevoker;
+import io.weir.node.auth.revocation.FakeRevocations;
+import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.auth.signature.VerificationKey;
 import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.secrets.Sealer;
@@ -17,7 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /** Nothing is revoked, no consumer is stored, and no identity provider replies. */
-public final class AuthFakes implements FakeServices {
+public final class AuthFakes implements FakeServices, FakeNode.Feature {
     /** Ends no session. */
     public static final SessionRevoker NO_ENDS = (name, forget, by) -> CompletableFuture.completedFuture(false);
 
@@ -26,6 +31,15 @@ public final class AuthFakes implements FakeServices {
         return services.with(Revocations.class, Revocations.NONE)
  .with(IdentityProviders.class, new IdentityProviders(FakePorts::nobodyThere, FakePorts.NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS))
  .with(ReplayDetector.class, new LocalReplays()).with(StoredConsumers.class, StoredConsumers.NONE);
+    }
+
+    @Override
+    public void addTo(FakeNode node) {
+FakeRevocations revocations = node.provide(FakeRevocations.class, new FakeRevocations());
+node.provide(RevocationService.class, revocations);
+node.provide(ConsumerStore.KeyCheck.class, VerificationKey::problem);
+node.freshness = revocations.freshness();
+node.readyWhen(revocations::caughtUp);
     }
 
     /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */

@@ -3,7 +3,6 @@ package io.weir.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.admin.AdminClient;
-import io.weir.node.admin.FakeBackups;
 import io.weir.node.admin.FakeNode;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,13 +35,13 @@ class BackupResourceTest {
             assertThat(admin.post("/v1/restore", body).statusCode()).as(body).isEqualTo(400);
         }
         assertThat(admin.post("/v1/restore", state).statusCode()).isEqualTo(200);
-        assertThat(node.backups.restored).extracting(BackupService.Backup::sets).containsExactly(FakeBackups.SETS);
+        assertThat(node.get(FakeBackups.class).restored).extracting(BackupService.Backup::sets).containsExactly(FakeBackups.SETS);
     }
 
     @Test
     void schedulesWaitWhileUsageIsRestored() throws Exception {
         assertThat(admin.post("/v1/restore/usage", "").statusCode()).isEqualTo(200);
-        assertThat(node.backups.pauses).hasValue(1);
+        assertThat(node.get(FakeBackups.class).pauses).hasValue(1);
     }
 
     @Test

@@ -50,7 +50,7 @@ class CacheResourceTest {
         assertThat(AdminClient.json(response).path("applied"))
                 .extracting(JsonNode::asText)
                 .containsExactly("node-1", "node-2");
-        assertThat(node.purges.all).containsExactly(new Purge(kind, value));
+        assertThat(node.get(FakePurges.class).all).containsExactly(new Purge(kind, value));
     }
 
     @ParameterizedTest
@@ -72,17 +72,17 @@ class CacheResourceTest {
         HttpResponse<String> response = admin.delete("/v1/cache" + query);
 
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(node.purges.all).isEmpty();
+        assertThat(node.get(FakePurges.class).all).isEmpty();
     }
 
     @Test
     void aMemberThatDidNotAnswerIsNamed() throws Exception {
-        node.purges.spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
+        node.get(FakePurges.class).spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         HttpResponse<String> response = admin.delete("/v1/cache?all=true");
         assertThat(response.statusCode()).isEqualTo(202);
         assertThat(AdminClient.json(response).path("missing").get(0).asText()).isEqualTo("node-2");
 
-        node.purges.extra = 5_000;
+        node.get(FakePurges.class).extra = 5_000;
         assertThat(admin.delete("/v1/cache?all=true").statusCode()).isEqualTo(409);
     }
 

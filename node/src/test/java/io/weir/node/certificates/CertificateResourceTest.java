@@ -74,8 +74,8 @@ class CertificateResourceTest {
         HttpResponse<String> response =
                 admin.send(admin.request("/v1/certificates/pay/order").POST(BodyPublishers.noBody()));
         assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(node.certificates.uploaded).isEqualTo("pay wanted anew");
-        node.certificates.outcome =
+        assertThat(node.get(FakeCertificates.class).uploaded).isEqualTo("pay wanted anew");
+        node.get(FakeCertificates.class).outcome =
                 new Outcome.InUse("certificate shop of the live configuration is uploaded, not ordered");
         assertThat(admin.send(admin.request("/v1/certificates/shop/order").POST(BodyPublishers.noBody()))
                         .statusCode())
@@ -87,11 +87,11 @@ class CertificateResourceTest {
         HttpResponse<String> response = put("partner", "application/x-pem-file", "PEM\nPEM\n");
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(AdminClient.json(response).path("everywhere").asBoolean()).isTrue();
-        assertThat(node.certificates.uploaded).isEqualTo("partner|PEM\nPEM\n|PEM\nPEM\n|0");
+        assertThat(node.get(FakeCertificates.class).uploaded).isEqualTo("partner|PEM\nPEM\n|PEM\nPEM\n|0");
         put("partner", "application/json", "{\"chain\":\"a\\nb\",\"key\":\"c\",\"ocsp\":\"AAAA\"}");
-        assertThat(node.certificates.uploaded).isEqualTo("partner|a\nb|c|3");
+        assertThat(node.get(FakeCertificates.class).uploaded).isEqualTo("partner|a\nb|c|3");
         assertThat(admin.delete("/v1/certificates/partner").statusCode()).isEqualTo(200);
-        assertThat(node.certificates.uploaded).isEqualTo("partner removed");
+        assertThat(node.get(FakeCertificates.class).uploaded).isEqualTo("partner removed");
     }
 
     static Stream<Arguments> outcomes() {
@@ -107,7 +107,7 @@ class CertificateResourceTest {
     @ParameterizedTest
     @MethodSource("outcomes")
     void whatBecameOfItIsSaid(Outcome outcome, int status, String text) throws Exception {
-        node.certificates.outcome = outcome;
+        node.get(FakeCertificates.class).outcome = outcome;
         HttpResponse<String> response = put("x", "application/x-pem-file", "PEM");
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(response.body()).contains(text);
@@ -128,7 +128,7 @@ class CertificateResourceTest {
     void whatIsNoCertificateIsNotRead(String name, String type, String body, int status, String why) throws Exception {
         HttpResponse<String> response = put(name, type, body);
         assertThat(response.statusCode()).as(why).isEqualTo(status);
-        assertThat(node.certificates.uploaded).isEmpty();
+        assertThat(node.get(FakeCertificates.class).uploaded).isEmpty();
     }
 
     @Test
@@ -140,7 +140,7 @@ class CertificateResourceTest {
     @Test
     void aChangeOfTheDocumentSaysWhatIsHardlyMeant() throws Exception {
         node.outcome = CompletableFuture.completedFuture(new ConfigService.Outcome.Accepted(13, "h"));
-        node.certificates.warnings = List.of("listener secure: no certificate covers a.test");
+        node.get(FakeCertificates.class).warnings = List.of("listener secure: no certificate covers a.test");
         HttpResponse<String> response = admin.send(
                 admin.request("/v1/config")
                         .header("Content-Type", "application/yaml")

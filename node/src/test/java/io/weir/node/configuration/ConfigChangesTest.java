@@ -104,7 +104,7 @@ class ConfigChangesTest {
         node.config = config;
         node.usage = usage;
         RolloutCounters counters = new RolloutCounters(upstream -> 0);
-        node.rollouts = Optional.of(ClusterRollouts.start(
+        node.provide(ClusterRollouts.class, ClusterRollouts.start(
                 system,
                 calls,
                 config,

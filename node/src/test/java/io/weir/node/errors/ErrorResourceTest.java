@@ -28,7 +28,7 @@ class ErrorResourceTest {
     void start(@TempDir Path folder) {
         FakeNode node = new FakeNode();
         errors = TestErrors.open(folder, new LocalCalls("node-1"), InstantSource.system(), () -> 7);
-        node.errors = errors;
+        node.provide(ClusterErrors.class, errors);
         admin = AdminClient.of(node);
     }
 

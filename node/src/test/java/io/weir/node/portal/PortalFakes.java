@@ -1,15 +1,37 @@
 package io.weir.node.portal;
 
+import io.weir.node.admin.FakeNode;
+import io.weir.node.events.EventReports;
 import io.weir.node.state.NodeServices;
 import io.weir.node.testkit.FakeServices;
 import io.weir.node.testkit.TestConsumers;
+import io.weir.protocol.admin.EventsReport;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** A portal whose customers are in memory. */
-public final class PortalFakes implements FakeServices {
+public final class PortalFakes implements FakeServices, FakeNode.Feature {
     @Override
     public NodeServices addTo(NodeServices services) {
         return services.with(PortalServices.class, new PortalServices(new TestConsumers().store(List::of), new ClusterReports(NodeServices.NONE), InstantSource.system()));
+    }
+
+    @Override
+    public void addTo(FakeNode node) {
+node.provide(EventReports.class, new NoEvents());
+    }
+
+    private static final class NoEvents implements EventReports {
+        @Override
+        public CompletionStage<EventsReport> page(long after, int limit) {
+            return CompletableFuture.completedFuture(new EventsReport(List.of(), Long.toString(after), false));
+        }
+
+        @Override
+        public CompletionStage<EventsReport.Webhooks> webhooks() {
+            return CompletableFuture.completedFuture(new EventsReport.Webhooks(List.of()));
+        }
     }
 }

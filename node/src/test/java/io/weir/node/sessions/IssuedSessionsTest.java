@@ -173,7 +173,7 @@ final class IssuedSessionsTest {
                                         : "Content-Length: " + text.length() + "\r\n\r\n"
                                                 + (request.method().equals("HEAD") ? "" : text)));
                 TestGateway gateway = gateway(
-                        SessionFakes.NO_SESSIONS,
+                        UpstreamFakes.NO_SESSIONS,
                         Documents.to(backend)
                                 .upstream("sticky: { key: 'header:X-Id' }")
                                 .route("policies: [p]")

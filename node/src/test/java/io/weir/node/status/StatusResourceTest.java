@@ -6,20 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
-import io.weir.node.admin.FakeCertificates;
 import io.weir.node.admin.FakeNode;
-import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.Voters;
+import io.weir.node.health.FakeHealth;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
-import io.weir.node.x509.decide.ExpiryLevel;
 import io.weir.policy.api.testkit.Await;
-import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
-import io.weir.protocol.admin.ErrorsReport;
-import io.weir.protocol.admin.StatusReport.Finding;
-import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
@@ -143,7 +136,7 @@ class StatusResourceTest {
 
     @Test
     void listsCriticalProblemsFirst() throws Exception {
-        node.outages = List.of(outage("orders", 3), outage("search", 1));
+        node.get(FakeHealth.class).outages = List.of(outage("orders", 3), outage("search", 1));
         JsonNode status = AdminClient.json(admin.get("/v1/status"));
         assertThat(status.path("revision").asInt()).isEqualTo(12);
         assertThat(status.path("members")).hasSize(2);
@@ -165,7 +158,7 @@ class StatusResourceTest {
             Iterator<String> lines = body.iterator();
             assertThat(lines.next()).isEqualTo("event: status");
             assertThat(lines.next()).startsWith("data: {").doesNotContain("refused");
-            node.outages = List.of(outage("orders", 3));
+            node.get(FakeHealth.class).outages = List.of(outage("orders", 3));
             Await.until(() -> "an event with the outage", () -> lines.next().contains("refused"));
             if (revoked) {
                 node.tokens.revoke("id-ann");
@@ -265,76 +258,5 @@ class StatusResourceTest {
                         "h away");
         assertThat(Findings.ofCluster(cluster, Map.of("f", NOW)))
                 .anyMatch(finding -> finding.text().endsWith("weir delete node f"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"336,", "335, warning expires in 13 days", "23, critical expires within a day", "-1, critical expired"})
-    void reportsExpiry(int hoursLeft, String expected) {
-        List<X509Certificate> chain = FakeCertificates.SHOP.chain();
-        CertificateService.Status status = new CertificateService.Status(
-                "shop", "uploaded", chain, Optional.empty(), false, true, "", Optional.empty());
-        assertThat(Findings.ofCertificate(status, ExpiryLevel.end(chain).minus(Duration.ofHours(hoursLeft)))
-                        .map(finding -> finding.severity() + " " + finding.text()))
-                .isEqualTo(Optional.ofNullable(expected));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "500, open, 1, 3, '3 failed requests in all: type, why (b:80), only for acme'",
-        "0, open, 1, 4, '4 failed requests in all: type, why (b:80)'",
-        "502, regressed, 1, 4, 'failing again with revision 7: type, why (b:80)'",
-        "0, open, 5, 4, '4 failed requests in all: type, why (b:80); none for 5 minutes'",
-        "500, open, 16, 3,",
-        "500, muted, 1, 3,",
-        "500, resolved, 1, 3,",
-        "404, open, 1, 3,"
-    })
-    void reportsRecentUnresolvedFailures(int status, String state, int minutesAgo, long count, String expected) {
-        String time = NOW.minus(Duration.ofMinutes(minutesAgo)).toString();
-        ErrorsReport.Group group = new ErrorsReport.Group(
-                "1",
-                "type",
-                status,
-                "r",
-                "u",
-                "b:80",
-                "why",
-                state,
-                time,
-                time,
-                count,
-                7,
-                time,
-                "",
-                List.of(new ErrorsReport.Affected("acme", 3, "")),
-                List.of(),
-                List.of(),
-                status == 404,
-                null,
-                null);
-        assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of(), List.of()), NOW).stream()
-                        .map(Finding::text)
-                        .findAny())
-                .isEqualTo(Optional.ofNullable(expected));
-    }
-
-    @Test
-    void reportsOnlyFiringAlerts() {
-        List<AlertsReport.Alert> alerts = Stream.of("ok", "pending", "firing")
-                .map(state -> new AlertsReport.Alert(
-                        state,
-                        "errors > 5%",
-                        state,
-                        "",
-                        "7%",
-                        List.of(),
-                        "",
-                        "",
-                        new AlertsReport.Subject("all", "", ""),
-                        List.of()))
-                .toList();
-        assertThat(Findings.ofAlerts(new AlertsReport(alerts, "a")))
-                .map(Finding::name)
-                .containsExactly("firing");
     }
 }

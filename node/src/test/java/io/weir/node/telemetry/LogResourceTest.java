@@ -10,6 +10,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.RecentRequests;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalCalls;
@@ -81,9 +82,9 @@ class LogResourceTest {
     @BeforeEach
     void start(@TempDir Path folder) {
         file = folder.resolve("access.log");
-        node.telemetry = Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.File(file), 1 << 20, 0));
+        node.provide(RecentRequests.class, node.provide(Telemetry.class, Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.File(file), 1 << 20, 0))).recentRequests());
         String document = DOCUMENT.replace("BACKEND", backend.address());
-        first = TestGateway.reporting(node.telemetry, FakePorts.NOTHING_LEFT, document);
+        first = TestGateway.reporting(node.get(Telemetry.class), FakePorts.NOTHING_LEFT, document);
         second = TestGateway.reporting(other, FakePorts.NOTHING_LEFT, document);
         admin = AdminClient.of(node);
         send(first, "/orders/1?key=secret", "X-Key: secret-key\r\n");
@@ -99,7 +100,7 @@ class LogResourceTest {
         first.close();
         second.close();
         backend.close();
-        node.telemetry.close();
+        node.get(Telemetry.class).close();
     }
 
     private static void send(TestGateway gateway, String path, String headers) {
@@ -166,7 +167,7 @@ class LogResourceTest {
     @Test
     void rowsAreLinesOfTheAccessLogWithAReasonForEveryRejection() throws Exception {
         send(first, "/", "no header\r\n");
-        node.telemetry.close();
+        node.get(Telemetry.class).close();
         List<ObjectNode> rows = rows("limit=9");
         assertThat(rows)
                 .extracting(row -> row.path("reason").asText())

@@ -17,13 +17,9 @@ import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
-import io.weir.policy.api.testkit.LocalState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +80,7 @@ public final class FakePorts {
                 new ConfigFiles(Path.of("")),
                 Runnable::run,
                 FakeServices.addAll(NodeServices.NONE
-                        .with(PolicyStates.class, localStates())
+                        .with(PolicyStates.class, FakeServices.localStates())
                         .with(Spending.class, Spending.NONE)
                         .with(Thresholds.class, use -> {})
                         .with(Limiters.class, limiters)
@@ -121,10 +117,5 @@ public final class FakePorts {
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
             // Nobody ever answers.
         }
-    }
-
-    public static PolicyStates localStates() {
-        Map<String, LocalState> states = new ConcurrentHashMap<>();
-        return policy -> states.computeIfAbsent(policy.name(), name -> new LocalState(InstantSource.system()));
     }
 }

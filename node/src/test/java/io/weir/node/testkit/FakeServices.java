@@ -1,7 +1,12 @@
 package io.weir.node.testkit;
 
 import io.weir.node.state.NodeServices;
+import io.weir.node.state.PolicyStates;
+import io.weir.policy.api.testkit.LocalState;
+import java.time.InstantSource;
+import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Stands in for the services that a feature's module would start. A feature's tests name their implementation in {@code
@@ -17,5 +22,11 @@ public interface FakeServices {
             all = feature.addTo(all);
         }
         return all;
+    }
+
+    /** The state of policies, for one node. */
+    static PolicyStates localStates() {
+        Map<String, LocalState> states = new ConcurrentHashMap<>();
+        return policy -> states.computeIfAbsent(policy.name(), name -> new LocalState(InstantSource.system()));
     }
 }

@@ -3,7 +3,6 @@ package io.weir.node.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Consumer;
-import io.weir.node.auth.signature.VerificationKey;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Command;
@@ -31,13 +30,24 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
     /** False stands for a cluster with a node of release 0.4.0. */
     public volatile boolean allReadIds = true;
 
+    private final ConsumerStore.KeyCheck keyCheck;
+
+    /** Accepts any signature key. */
+    public TestConsumers() {
+        this(key -> Optional.empty());
+    }
+
+    public TestConsumers(ConsumerStore.KeyCheck keyCheck) {
+        this.keyCheck = keyCheck;
+    }
+
     @Override
     public boolean allReadIds() {
         return allReadIds;
     }
 
     public ConsumerStore store(Supplier<List<Consumer>> configured) {
-        return new ConsumerStore(stored, this, configured, VerificationKey::problem, ForkJoinPool.commonPool());
+        return new ConsumerStore(stored, this, configured, keyCheck, ForkJoinPool.commonPool());
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +53,7 @@ class VersionResourceTest {
         }
         admin.close();
         admin = AdminClient.of(node);
-        node.traffic = new TrafficService.Traffic(
+        TrafficService.Traffic traffic = new TrafficService.Traffic(
                 List.of(
                         new TrafficService.NodeTraffic(
                                 "node-1",
@@ -70,6 +71,7 @@ class VersionResourceTest {
                                 List.of(new Caller(
                                         "shop/v1", Kind.CONSUMER, "acme", 10, 20, 30, NOON.plusSeconds(60))))),
                 List.of("node-3"));
+        node.provide(TrafficService.class, () -> CompletableFuture.completedFuture(traffic));
 
         HttpResponse<String> response = admin.get("/v1/apis/shop/versions");
 

@@ -29,7 +29,10 @@ public record StatusReport(
      * @param since RFC 3339; empty if unknown
      * @param id of an error group; otherwise empty
      */
-    public record Finding(String severity, String kind, String name, String text, String since, String id) {}
+    public record Finding(String severity, String kind, String name, String text, String since, String id) {
+        public static final String CRITICAL = "critical";
+        public static final String WARNING = "warning";
+    }
 
     /**
      * Requests of all nodes. Usage is counted by minute, so this is the last whole minute and the current one.

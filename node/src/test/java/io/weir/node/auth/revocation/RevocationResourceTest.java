@@ -53,12 +53,12 @@ class RevocationResourceTest {
 
     @Test
     void aMemberThatDidNotAnswerIsNamed() throws Exception {
-        node.revocations.spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
+        node.get(FakeRevocations.class).spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         HttpResponse<String> response = admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}");
         assertThat(response.statusCode()).isEqualTo(202);
         assertThat(AdminClient.json(response).path("missing").get(0).asText()).isEqualTo("node-2");
 
-        node.revocations.spread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
+        node.get(FakeRevocations.class).spread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
         assertThat(admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}")
                         .statusCode())
                 .isEqualTo(503);
@@ -66,7 +66,7 @@ class RevocationResourceTest {
 
     @Test
     void thereIsABound() throws Exception {
-        node.revocations.extra = 100_000;
+        node.get(FakeRevocations.class).extra = 100_000;
         HttpResponse<String> response = admin.post("/v1/revocations", "{\"kind\":\"session\",\"value\":\"s\"}");
         assertThat(response.statusCode()).isEqualTo(409);
         assertThat(response.body()).contains("too-many-revocations");
@@ -97,12 +97,12 @@ class RevocationResourceTest {
         assertThat(response.statusCode()).as(why).isEqualTo(400);
         assertThat(AdminClient.json(response).path("field").asText()).as(why).isEqualTo(field);
         assertThat(response.body()).doesNotContain("my-secret-key");
-        assertThat(node.revocations.all).isEmpty();
+        assertThat(node.get(FakeRevocations.class).all).isEmpty();
     }
 
     @Test
     void aNodeThatDoesNotKnowTheRevocationsIsNotReady() throws Exception {
-        node.revocations.caughtUp = false;
+        node.get(FakeRevocations.class).caughtUp = false;
         HttpResponse<String> response = admin.get("/health/ready");
         assertThat(response.statusCode()).isEqualTo(503);
         assertThat(response.body()).contains("the cluster's revocations");

@@ -1,6 +1,6 @@
-package io.weir.node.admin;
+package io.weir.node.cache;
 
-import io.weir.node.cache.PurgeService;
+import io.weir.node.cache.PurgeService.Purged;
 import io.weir.node.support.ReplicationResult;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;

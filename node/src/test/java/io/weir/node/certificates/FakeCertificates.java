@@ -1,7 +1,7 @@
-package io.weir.node.admin;
+package io.weir.node.certificates;
 
+import com.google.rpc.Status;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Order;
 
 /** Certificates, played by values. */
 public final class FakeCertificates implements CertificateService {

@@ -1,7 +1,7 @@
-package io.weir.node.admin;
+package io.weir.node.auth.revocation;
 
 import io.weir.node.auth.Revocations.Kind;
-import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.auth.revocation.RevocationService.Revocation;
 import io.weir.node.support.ReplicationResult;
 import java.time.Instant;
 import java.util.List;

@@ -1,8 +1,7 @@
-package io.weir.node.admin;
+package io.weir.node.backup;
 
 import io.weir.node.admin.AdminRequest.AdminCaller;
-import io.weir.node.backup.BackupService;
-import io.weir.node.backup.TablePage;
+import io.weir.node.auth.decide.CredentialRequirement.State;
 import io.weir.protocol.admin.RestoreReport;
 import java.util.List;
 import java.util.Map;

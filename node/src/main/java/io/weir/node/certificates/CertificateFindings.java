@@ -1,0 +1,54 @@
+package io.weir.node.certificates;
+
+import io.weir.node.support.Wording;
+import io.weir.node.x509.decide.ExpiryLevel;
+import io.weir.protocol.admin.StatusReport.Finding;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Decides which certificates need attention. Pure. */
+final class CertificateFindings {
+    private static final int EXPIRY_WARNING_DAYS = 14;
+
+    private CertificateFindings() {}
+
+    static Optional<Finding> ofCertificate(CertificateService.Status certificate, Instant now) {
+        if (!certificate.live()) {
+            return Optional.empty();
+        }
+        String reason = certificate
+                .order()
+                .map(CertificateService.Order::problem)
+                .filter(problem -> !problem.isEmpty())
+                .orElse(certificate.problem());
+        if (certificate.chain().isEmpty()) {
+            return certificate(Finding.CRITICAL, certificate, "not available", reason, "");
+        }
+        Instant end = ExpiryLevel.end(certificate.chain());
+        if (end.isBefore(now)) {
+            return certificate(Finding.CRITICAL, certificate, "expired", reason, end.toString());
+        }
+        long days = Duration.between(now, end).toDays();
+        // ACME certificates may be short-lived by design.
+        boolean renews =
+                certificate.order().filter(order -> order.failures() == 0).isPresent();
+        if (days < EXPIRY_WARNING_DAYS && !renews) {
+            return days == 0
+                    ? certificate(Finding.CRITICAL, certificate, "expires within a day", reason, "")
+                    : certificate(Finding.WARNING, certificate, "expires in " + Wording.count(days, "day"), reason, "");
+        }
+        return reason.isEmpty() ? Optional.empty() : certificate(Finding.WARNING, certificate, "needs attention", reason, "");
+    }
+
+    private static Optional<Finding> certificate(
+            String severity, CertificateService.Status certificate, String state, String reason, String since) {
+        return Optional.of(new Finding(
+                severity,
+                "certificate",
+                certificate.name(),
+                reason.isEmpty() ? state : state + ": " + reason,
+                since,
+                ""));
+    }
+}

@@ -1,0 +1,49 @@
+package io.weir.node.errors;
+
+import io.weir.node.cluster.ConditionalEntries;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.usage.NameCheck;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Set;
+
+/** Groups the errors of all nodes. */
+public final class ErrorsModule implements NodeModule {
+    /** The set of the log with the states of groups. */
+    public static final String NOTES = "error-notes";
+
+    private static final ClusterErrors.Query FAILURES = new ClusterErrors.Query(
+            Set.of("open", "regressed"),
+            Set.of("5xx", "reset"),
+            "",
+            "",
+            "",
+            Instant.EPOCH,
+            Instant.ofEpochMilli(Long.MAX_VALUE),
+            20);
+
+    @Override
+    public void start(NodeContext node) throws IOException {
+        NodeContext.Lasting process = node.lasting();
+        ClusterErrors errors = NodeScope.of(node.system()).keep(ClusterErrors.class, () -> {
+            ClusterErrors started = new ClusterErrors(node.settings().dataDir().resolve("errors"), process.calls(), ConditionalEntries.startLasting(node.system(), NOTES), InstantSource.system(), () -> process.snapshot().get().revision());
+            started.start();
+            process.observers().observe(started::forLoop);
+            process.observers().onClose(started::close);
+            return started;
+        });
+        node.provide(ClusterErrors.class, errors);
+        node.beforePromotion(errors::catchUp);
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        ClusterErrors errors = admin.get(ClusterErrors.class);
+        admin.add(new ErrorResource(errors, admin.get(NameCheck.class), InstantSource.system()));
+        admin.status().add("errors", () -> errors.list(FAILURES).thenApply(report -> ErrorFindings.ofErrors(report, Instant.now())));
+    }
+}

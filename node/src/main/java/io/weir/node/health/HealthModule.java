@@ -1,0 +1,25 @@
+package io.weir.node.health;
+
+import io.weir.node.discovery.ClusterDns;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.sessions.ClusterSessions;
+import io.weir.node.state.EndpointObservations;
+import io.weir.node.state.Probes;
+
+/** Probes endpoints, and shares their health between the nodes. */
+public final class HealthModule implements NodeModule {
+    @Override
+    public void open(NodeContext node) {
+        node.provide(HealthService.class, ClusterHealth.start(node.system(), node.settings().name(), node.snapshots(), node.get(Probes.class), node.get(EndpointObservations.class), node.get(ClusterSessions.class)::returning, node.get(ClusterDns.class)));
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        HealthService health = admin.get(HealthService.class);
+        admin.add(new UpstreamResource(admin.config(), health));
+        admin.status().addQuick(() -> health.outages().stream().map(HealthFindings::ofOutage).toList());
+        admin.status().addQuick(() -> HealthFindings.ofDrained(health.endpoints()));
+    }
+}

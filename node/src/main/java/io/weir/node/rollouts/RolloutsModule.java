@@ -1,0 +1,37 @@
+package io.weir.node.rollouts;
+
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.configuration.ConfigControl;
+import io.weir.node.configuration.ConfigResource;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.state.UpstreamPlan;
+import java.time.InstantSource;
+
+/** Moves routes to other upstreams in steps. */
+public final class RolloutsModule implements NodeModule {
+    @Override
+    public void start(NodeContext node) {
+        node.provide(RolloutCounters.class, NodeScope.of(node.system()).keep(RolloutCounters.class, () -> startCounters(node.lasting())));
+    }
+
+    @Override
+    public void open(NodeContext node) {
+        node.provide(ClusterRollouts.class, ClusterRollouts.start(node.system(), node.calls(), node.get(ConfigControl.class), node.get(RolloutCounters.class), InstantSource.system(), ClusterRollouts.INTERVAL));
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        admin.add(new RolloutResource(admin.get(ClusterRollouts.class), admin.config(), admin.get(ConfigResource.class)));
+    }
+
+    private static RolloutCounters startCounters(NodeContext.Lasting process) {
+        RolloutCounters counters = new RolloutCounters(upstream -> {
+            UpstreamPlan plan = process.snapshot().get().upstreams().get(upstream);
+            return plan == null ? 0 : plan.unanswered().sum();
+        });
+        process.observers().observe(() -> counters);
+        return counters;
+    }
+}

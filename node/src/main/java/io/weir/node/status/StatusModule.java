@@ -1,0 +1,52 @@
+package io.weir.node.status;
+
+import io.weir.node.admin.ConfigService;
+import io.weir.node.dataplane.DataPlane;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.health.HealthService;
+import io.weir.node.plugins.PluginsModule;
+import io.weir.node.rollouts.ClusterRollouts;
+import io.weir.node.state.NodeCalls;
+import io.weir.node.state.NodeResources;
+import io.weir.node.state.RecentRequests;
+import io.weir.node.state.Snapshots;
+import io.weir.node.usage.ClusterUsage;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** {@code weir status} and {@code weir doctor}. */
+public final class StatusModule implements NodeModule {
+    /**
+     * What the resources read of the process.
+     *
+     * @param figures those of the nodes that reply, by name
+     */
+    record Sources(Supplier<CompletionStage<Map<String, NodeFigures>>> figures, Supplier<NodeResources> held, DiagnosticsResource diagnostics) {}
+
+    @Override
+    public void open(NodeContext node) {
+        DataPlane dataPlane = node.get(DataPlane.class);
+        ConfigService config = node.get(ConfigService.class);
+        ControllerStatus controller = node.get(ControllerStatus.class);
+        Path dataDir = node.settings().dataDir();
+        Supplier<NodeFigures> own = () -> NodeFigures.read(dataPlane.resources(), dataDir, PluginsModule.mismatch(node.system(), config.live().document()), config.failure(), controller.problem());
+        DiagnosticsResource diagnostics = new DiagnosticsResource(node.calls(), node.get(HealthService.class).names(), node.settings().cluster(), controller::problem, dataDir, InstantSource.system(), node.blocking());
+        node.provide(Sources.class, new Sources(StatusResource.share(node.calls(), own, node.blocking()), dataPlane::resources, diagnostics));
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        Sources sources = admin.get(Sources.class);
+        HealthService health = admin.get(HealthService.class);
+        Snapshots snapshots = admin.get(Snapshots.class);
+        admin.add(new ClusterResource(admin.ports(), health));
+        admin.add(new LoadResource(admin.get(NodeCalls.class), admin.get(RecentRequests.class), sources.held()));
+        admin.add(new StatusResource(admin.get(ClusterUsage.class), health, admin.status(), sources.figures(), admin.get(ClusterRollouts.class)::report, () -> snapshots.formerRoutes, InstantSource.system()));
+        admin.add(sources.diagnostics());
+    }
+}

@@ -1,0 +1,52 @@
+package io.weir.node.usage;
+
+import io.weir.node.cluster.AbsentNodes;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.consumers.ConsumerKeys;
+import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.state.Spending;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/** Counts the requests and the spending of all nodes. */
+public final class UsageModule implements NodeModule {
+    @Override
+    public void start(NodeContext node) throws IOException {
+        NodeScope scope = NodeScope.of(node.system());
+        ClusterUsage usage = node.provide(ClusterUsage.class, scope.keep(ClusterUsage.class, () -> startUsage(node)));
+        AbsentNodes.get(node.system()).onLost((name, id) -> usage.onLost(name, id, Instant.now()));
+        usage.registerMetrics(node.metrics());
+        node.beforePromotion(usage::catchUp);
+        ClusterSpending spending = scope.keep(ClusterSpending.class, () -> new ClusterSpending(node.system(), node.lasting().calls(), node.get(ConsumerKeys.class), InstantSource.system()));
+        node.provide(Spending.class, spending);
+        node.provide(SpendReports.class, spending);
+    }
+
+    @Override
+    public void joined(NodeContext node) {
+        node.handOver("usage", node.get(ClusterUsage.class)::handOver);
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        ClusterUsage usage = admin.get(ClusterUsage.class);
+        NameCheck names = admin.provide(NameCheck.class, new NameCheck(admin.config(), usage, admin.get(StoredConsumers.class)));
+        admin.add(new UsageResource(usage, names, InstantSource.system()));
+        admin.add(new SpendResource(admin.get(SpendReports.class), InstantSource.system()));
+    }
+
+    private static ClusterUsage startUsage(NodeContext node) throws IOException {
+        ClusterUsage usage = new ClusterUsage(node.settings().dataDir().resolve("usage"), node.settings().usageMaxBytes(), node.lasting().calls(), InstantSource.system(),
+                Optional.of(new DailyUsage(ClusterLog.get(node.system()), InstantSource.system())), node.get(ConsumerKeys.class));
+        usage.start();
+        node.lasting().observers().observe(usage::forLoop);
+        node.lasting().observers().onClose(usage::close);
+        return usage;
+    }
+}

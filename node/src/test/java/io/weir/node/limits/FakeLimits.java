@@ -1,0 +1,25 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.Policy;
+import io.weir.node.state.LimitQuery;
+import io.weir.protocol.admin.LimitView;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Every bucket has the same state. */
+public final class FakeLimits implements LimitQuery {
+    public volatile byte[] lastKey = new byte[0];
+
+    @Override
+    public CompletionStage<Boolean> reset(Policy.RateLimit policy, byte[] key) {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
+        lastKey = key;
+        return CompletableFuture.completedFuture(new LimitView(
+                policy.name(), keyText, policy.ratePerSecond(), policy.burst(), 150.5, 20, "node-2", List.of(), null));
+    }
+}

@@ -1,0 +1,71 @@
+package io.weir.node.sessions;
+
+import io.weir.node.admin.FakeNode;
+import io.weir.node.discovery.RegistrationService;
+import io.weir.node.health.FakeHealth;
+import io.weir.node.health.HealthService;
+import io.weir.node.rollouts.ClusterRollouts;
+import io.weir.node.rollouts.RolloutCounters;
+import io.weir.node.state.NodeServices;
+import io.weir.node.support.ReplicationResult;
+import io.weir.node.testkit.FakeServices;
+import io.weir.protocol.admin.SessionsView;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sessions, health, registrations and rollouts without a cluster. */
+public final class UpstreamFakes implements FakeServices, FakeNode.Feature {
+    /** Knows no sessions: what is proposed holds. */
+    public static final SessionService NO_SESSIONS = new SessionService() {
+        @Override
+        public @Nullable String cached(String upstream, String key) {
+            return null;
+        }
+
+        @Override
+        public void assign(
+                String upstream,
+                String key,
+                String proposed,
+                @Nullable String lost,
+                Executor loop,
+                Consumer<String> then) {
+            loop.execute(() -> then.accept(proposed));
+        }
+    };
+
+    @Override
+    public NodeServices addTo(NodeServices services) {
+        return services.with(SessionService.class, NO_SESSIONS);
+    }
+
+    @Override
+    public void addTo(FakeNode node) {
+node.provide(HealthService.class, node.provide(FakeHealth.class, new FakeHealth()));
+node.provide(SessionService.SessionQuery.class, (upstream, max) -> CompletableFuture.completedFuture(new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))));
+node.provide(RegistrationService.class, new NoRegistrations());
+node.provide(ClusterRollouts.class, new ClusterRollouts(node.logCalls, node, new RolloutCounters(upstream -> 0), InstantSource.system()));
+    }
+
+    private static final class NoRegistrations implements RegistrationService {
+        @Override
+        public List<Registration> all() {
+            return List.of();
+        }
+
+        @Override
+        public CompletionStage<ReplicationResult> put(Registration registration) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<ReplicationResult> remove(Registration registration) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
