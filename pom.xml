@@ -194,7 +194,6 @@
             <argLine>@{argLine} ${weir.jvm.opens} "-Djava.io.tmpdir=${weir.test.tmp}" -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms1g -Xmn500m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
             <systemPropertyVariables>
               <weir.long>${weir.long}</weir.long>
-              <weir.fork>0${surefire.forkNumber}</weir.fork>
               <!-- A leak is reported with the place of its allocation; a stack trace for each access is slow. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>

@@ -36,7 +36,12 @@ public final class AlertsModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        Notifier notifier = new Notifier(ConditionalEntries.start(node.system(), STATES), new AlertSender(node.get(HttpCalls.class), node.localSecrets(), node.settings().admin().url()));
+        Notifier notifier = new Notifier(
+                ConditionalEntries.start(node.system(), STATES),
+                new AlertSender(
+                        node.get(HttpCalls.class),
+                        node.localSecrets(),
+                        node.settings().admin().url()));
         node.checkRevisions(node.provide(Notifier.class, notifier));
     }
 
@@ -44,12 +49,31 @@ public final class AlertsModule implements NodeModule {
     public void open(NodeContext node) {
         Notifier notifier = node.get(Notifier.class);
         ClusterErrors errors = node.get(ClusterErrors.class);
-        AlertSignals signals = new AlertSignals(node.get(ClusterUsage.class), node.get(SpendReports.class), errors::limited, node.get(HealthService.class)::endpoints, node.get(NodeCertificates.class)::daysLeft, node.get(StorageProblems.class)::read, InstantSource.system());
-        ClusterAlerts alerts = node.provide(ClusterAlerts.class, new ClusterAlerts(notifier.states, node.calls(), () -> notifier.rules(node.get(ConfigService.class), node.membership().view()), signals::read, notifier.sender, InstantSource.system()));
+        AlertSignals signals = new AlertSignals(
+                node.get(ClusterUsage.class),
+                node.get(SpendReports.class),
+                errors::limited,
+                node.get(HealthService.class)::endpoints,
+                node.get(NodeCertificates.class)::daysLeft,
+                node.get(StorageProblems.class)::read,
+                InstantSource.system());
+        ClusterAlerts alerts = node.provide(
+                ClusterAlerts.class,
+                new ClusterAlerts(
+                        notifier.states,
+                        node.calls(),
+                        () -> notifier.rules(
+                                node.get(ConfigService.class), node.membership().view()),
+                        signals::read,
+                        notifier.sender,
+                        InstantSource.system()));
         Runnable rulesChanged = alerts.start();
         node.snapshots().onActivate(snapshot -> rulesChanged.run());
         node.membership().onEnd(alerts::close);
-        node.handOver("errors", () -> errors.handOver().thenCombine(alerts.handOver(), (missing, done) -> true).toCompletableFuture().completeOnTimeout(false, 4, TimeUnit.SECONDS));
+        node.handOver("errors", () -> errors.handOver()
+                .thenCombine(alerts.handOver(), (missing, done) -> true)
+                .toCompletableFuture()
+                .completeOnTimeout(false, 4, TimeUnit.SECONDS));
     }
 
     @Override
@@ -62,8 +86,8 @@ public final class AlertsModule implements NodeModule {
     static List<Finding> ofAlerts(AlertsReport report) {
         return report.alerts().stream()
                 .filter(alert -> alert.state().equals("firing"))
-                .map(alert ->
-                        new Finding(Finding.CRITICAL, "alert", alert.name(), "firing: " + alert.summary(), alert.since(), ""))
+                .map(alert -> new Finding(
+                        Finding.CRITICAL, "alert", alert.name(), "firing: " + alert.summary(), alert.since(), ""))
                 .toList();
     }
 

@@ -75,17 +75,22 @@ final class ControlWiring {
         this.snapshots = snapshots;
         Telemetry telemetry = process.telemetry();
         OutboundCalls outbound = new OutboundCalls();
-        node = new NodeContext(process.settings, membership, NodeServices.NONE
-                .with(Snapshots.class, snapshots)
-                .with(ClusterCalls.class, calls)
-                .with(NodeCalls.class, calls)
-                .with(NodeContext.Lasting.class, new NodeContext.Lasting(LastingCalls.over(system, calls), process::snapshot, telemetry))
-                .with(HttpCalls.class, outbound)
-                .with(S3Store.Http.class, outbound::send)
-                .with(Sealer.class, sealing)
-                .with(Telemetry.class, telemetry)
-                .with(Metrics.class, telemetry)
-                .with(Thresholds.class, use -> {}));
+        node = new NodeContext(
+                process.settings,
+                membership,
+                NodeServices.NONE
+                        .with(Snapshots.class, snapshots)
+                        .with(ClusterCalls.class, calls)
+                        .with(NodeCalls.class, calls)
+                        .with(
+                                NodeContext.Lasting.class,
+                                new NodeContext.Lasting(LastingCalls.over(system, calls), process::snapshot, telemetry))
+                        .with(HttpCalls.class, outbound)
+                        .with(S3Store.Http.class, outbound::send)
+                        .with(Sealer.class, sealing)
+                        .with(Telemetry.class, telemetry)
+                        .with(Metrics.class, telemetry)
+                        .with(Thresholds.class, use -> {}));
         Voters.get(system).serve(calls);
         Voters.get(system).registerMetrics(telemetry);
         SentMessages.of(system).registerMetrics(telemetry);
@@ -116,7 +121,8 @@ final class ControlWiring {
         ConfigControl config = ConfigControl.start(system, node.calls(), settings.dataDir(), stager, document);
         node.provide(ConfigControl.class, config);
         node.provide(ConfigService.class, config);
-        CoreRole.onTake(system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
+        CoreRole.onTake(
+                system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
         config.watchStartFile(settings);
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
@@ -124,7 +130,10 @@ final class ControlWiring {
                 revocations.freshness(),
                 settings.isolated() == IsolationMode.REFUSE_CREDENTIALS,
                 new ClusterResync(config)));
-        node.provide(ExplainService.class, dataPlane.explainer(node.get(LimitQuery.class), node.get(RecentRequests.class), node.calls(), stager::candidate));
+        node.provide(
+                ExplainService.class,
+                dataPlane.explainer(
+                        node.get(LimitQuery.class), node.get(RecentRequests.class), node.calls(), stager::candidate));
         modules.forEach(module -> module.open(node));
         admin.open(new AdminServices(
                 facts(settings, dataPlane),
@@ -150,7 +159,8 @@ final class ControlWiring {
                 dataPlane::tls,
                 process.startedNanos,
                 () -> listeners(dataPlane),
-                () -> dataPlane.listening().size() == snapshots.current().listeners().size(),
+                () -> dataPlane.listening().size()
+                        == snapshots.current().listeners().size(),
                 dataPlane::servesHttp3);
     }
 

@@ -62,10 +62,12 @@ final class GatewayStager implements Stager {
 
     @Override
     public CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, boolean decided) {
-        return CompletableFuture.supplyAsync(() -> {
-            checks.check(document, decided);
-            return prepare(revision, documentHash, document, decided);
-        }, blocking);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    checks.check(document, decided);
+                    return prepare(revision, documentHash, document, decided);
+                },
+                blocking);
     }
 
     /** Not while a revision is staged, so that the heap holds only one of them. Blocks. */

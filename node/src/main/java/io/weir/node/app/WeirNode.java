@@ -257,7 +257,9 @@ final class WeirNode implements RejoinLoop.Node {
         if (!ended.isDone()) {
             lifecycle.starting("the node is starting");
             DataPlane dataPlane = open(own, control, telemetry, admin);
-            control.node.get(ClusterTokens.class).announce(settings.name(), listening.token().digest());
+            control.node
+                    .get(ClusterTokens.class)
+                    .announce(settings.name(), listening.token().digest());
             lifecycle.started();
             PrivateActors.checkPaths(own.system(), Members.of(own.system()).isCore());
             EdgeLink.setStarved(own.system(), false);
@@ -330,7 +332,11 @@ final class WeirNode implements RejoinLoop.Node {
 
     private DataPlane open(Membership own, ControlWiring control, Telemetry telemetry, AdminServer admin)
             throws IOException {
-        CertificateWiring keys = CertificateWiring.start(settings, sealing, control.node.get(LocalSecrets.OfCluster.class).secrets(), own.system());
+        CertificateWiring keys = CertificateWiring.start(
+                settings,
+                sealing,
+                control.node.get(LocalSecrets.OfCluster.class).secrets(),
+                own.system());
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
         TlsResources tls = new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets);
@@ -368,8 +374,16 @@ final class WeirNode implements RejoinLoop.Node {
         control.joined(dataPlane, keys, secrets);
         NodeContext node = control.node;
         SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(
-                process.statuses, node.get(HostResolver.class), certificates, backendTls, secrets, files, CryptoWorkers.start(), node.services()));
-        GatewayStager stager = new GatewayStager(certificates, node::checkRevision, compiler, dataPlane, snapshots, blocking);
+                process.statuses,
+                node.get(HostResolver.class),
+                certificates,
+                backendTls,
+                secrets,
+                files,
+                CryptoWorkers.start(),
+                node.services()));
+        GatewayStager stager =
+                new GatewayStager(certificates, node::checkRevision, compiler, dataPlane, snapshots, blocking);
         StoredConsumers stored = node.get(StoredConsumers.class);
         watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
         forgetRemoved(own, stored);

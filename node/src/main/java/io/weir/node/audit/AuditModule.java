@@ -9,7 +9,10 @@ import java.io.IOException;
 public final class AuditModule implements NodeModule {
     @Override
     public void start(NodeContext node) throws IOException {
-        node.provide(ClusterAudit.class, ClusterAudit.start(node.system(), node.settings().name(), node.settings().dataDir()));
+        node.provide(
+                ClusterAudit.class,
+                ClusterAudit.start(
+                        node.system(), node.settings().name(), node.settings().dataDir()));
     }
 
     @Override

@@ -84,7 +84,8 @@ public final class AuthModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        ClusterRevocations revocations = node.provide(ClusterRevocations.class, ClusterRevocations.start(node.system()));
+        ClusterRevocations revocations =
+                node.provide(ClusterRevocations.class, ClusterRevocations.start(node.system()));
         ClusterReplays replays = ClusterReplays.start(node.system());
         revocations.registerMetrics(node.metrics());
         replays.registerMetrics(node.metrics());
@@ -99,19 +100,40 @@ public final class AuthModule implements NodeModule {
     @Override
     public void joined(NodeContext node) {
         ClusterRevocations revocations = node.get(ClusterRevocations.class);
-        IdentityProviders providers = node.provide(IdentityProviders.class, new IdentityProviders(node.get(HttpCalls.class), node.get(Secrets.class), node.get(Sealer.class), node.blocking(),
-            (name, forget, by) -> revocations.revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by).thenApply(ReplicationResult::stored)));
+        IdentityProviders providers = node.provide(
+                IdentityProviders.class,
+                new IdentityProviders(
+                        node.get(HttpCalls.class),
+                        node.get(Secrets.class),
+                        node.get(Sealer.class),
+                        node.blocking(),
+                        (name, forget, by) -> revocations
+                                .revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by)
+                                .thenApply(ReplicationResult::stored)));
         providers.registerMetrics(node.metrics());
-        node.provide(AdminIssuer.class, node.settings().admin().oidc().map(oidc -> OidcAdminRoles.of(oidc, providers, revocations.index(), node.blocking())).orElse(AdminIssuer.NONE));
+        node.provide(
+                AdminIssuer.class,
+                node.settings()
+                        .admin()
+                        .oidc()
+                        .map(oidc -> OidcAdminRoles.of(oidc, providers, revocations.index(), node.blocking()))
+                        .orElse(AdminIssuer.NONE));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
         RevocationService revocations = admin.get(RevocationService.class);
         StoredConsumers stored = admin.get(StoredConsumers.class);
-        admin.add(new KeysResource(admin.config(), revocations, admin.get(ClusterUsage.class), stored, InstantSource.system()));
-        admin.add(new RevocationResource(admin.system(), admin.config(), revocations, admin.get(NameCheck.class), stored));
-        Function<Revocations.Kind, Predicate<String>> revoked = kind -> value -> revocations.find(revocations.idOf(kind, value)).isPresent();
-        admin.changes().exclude(new RestoredAccess.Revoked(revoked.apply(Revocations.Kind.CONSUMER), revoked.apply(Revocations.Kind.API_KEY), revoked.apply(Revocations.Kind.SIGNATURE_KEY)));
+        admin.add(new KeysResource(
+                admin.config(), revocations, admin.get(ClusterUsage.class), stored, InstantSource.system()));
+        admin.add(new RevocationResource(
+                admin.system(), admin.config(), revocations, admin.get(NameCheck.class), stored));
+        Function<Revocations.Kind, Predicate<String>> revoked =
+                kind -> value -> revocations.find(revocations.idOf(kind, value)).isPresent();
+        admin.changes()
+                .exclude(new RestoredAccess.Revoked(
+                        revoked.apply(Revocations.Kind.CONSUMER),
+                        revoked.apply(Revocations.Kind.API_KEY),
+                        revoked.apply(Revocations.Kind.SIGNATURE_KEY)));
     }
 }

@@ -22,7 +22,15 @@ public final class BackupModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        ScheduledBackups schedules = node.provide(ScheduledBackups.class, new ScheduledBackups(node.system(), node.snapshots(), node.localSecrets(), node.get(S3Store.Http.class), node.settings().dataDir().resolve("tmp"), InstantSource.system()));
+        ScheduledBackups schedules = node.provide(
+                ScheduledBackups.class,
+                new ScheduledBackups(
+                        node.system(),
+                        node.snapshots(),
+                        node.localSecrets(),
+                        node.get(S3Store.Http.class),
+                        node.settings().dataDir().resolve("tmp"),
+                        InstantSource.system()));
         schedules.registerMetrics(node.metrics());
         node.provide(Schedules.class, schedules::report);
         node.checkRevisions((document, decided) -> {
@@ -35,7 +43,12 @@ public final class BackupModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
         ConfigControl config = node.get(ConfigControl.class);
-        ClusterBackup backups = new ClusterBackup(node.system(), config, node.get(RevocationService.class), node.get(StoredConsumers.class), node.get(Sealer.class));
+        ClusterBackup backups = new ClusterBackup(
+                node.system(),
+                config,
+                node.get(RevocationService.class),
+                node.get(StoredConsumers.class),
+                node.get(Sealer.class));
         node.provide(BackupService.class, backups);
         node.get(ScheduledBackups.class).start(backups, node.get(ClusterUsage.class), config::isCurrent);
     }
@@ -43,7 +56,17 @@ public final class BackupModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         Schedules schedules = admin.get(Schedules.class);
-        admin.add(new BackupResource(admin.system(), admin.get(BackupService.class), schedules::report, admin.get(ClusterUsage.class), admin.get(NodeCalls.class), admin.blocking()));
-        admin.status().add("backups", () -> CompletableFuture.completedFuture(schedules.report().findings()));
+        admin.add(new BackupResource(
+                admin.system(),
+                admin.get(BackupService.class),
+                schedules::report,
+                admin.get(ClusterUsage.class),
+                admin.get(NodeCalls.class),
+                admin.blocking()));
+        admin.status()
+                .add(
+                        "backups",
+                        () -> CompletableFuture.completedFuture(
+                                schedules.report().findings()));
     }
 }

@@ -45,6 +45,7 @@ public final class BrowserModule implements CoreModule {
         filters.responseEdits(BrowserPolicy.Cors.class, policy -> CorsFilter.REMOVE_UPSTREAM_CORS);
         filters.serves(BrowserPolicy.SecurityHeaders.class);
         filters.responseEdits(BrowserPolicy.SecurityHeaders.class, policy -> new SecurityHeaderEdits(policy).edits());
-        filters.defaultHeaders(BrowserPolicy.SecurityHeaders.class, policy -> new SecurityHeaderEdits(policy).missing());
+        filters.defaultHeaders(
+                BrowserPolicy.SecurityHeaders.class, policy -> new SecurityHeaderEdits(policy).missing());
     }
 }

@@ -145,7 +145,8 @@ public final class BudgetModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        node.provide(BudgetCounters.class, new BudgetCounters(node.get(Spending.class))).registerMetrics(node.metrics());
+        node.provide(BudgetCounters.class, new BudgetCounters(node.get(Spending.class)))
+                .registerMetrics(node.metrics());
     }
 
     @Override
@@ -155,9 +156,14 @@ public final class BudgetModule implements NodeModule {
         admin.changes().addCounts((consumer, config) -> {
             String plan = consumer.plan().orElse("");
             byte[] key = consumer.key().getBytes(StandardCharsets.UTF_8);
-            return Stream.concat(config.plan(plan).flatMap(BudgetPolicy::of).stream(), config.policies().stream().filter(BudgetPolicy.class::isInstance).map(BudgetPolicy.class::cast))
-                .filter(budget -> budget.keys().equals(BY_CONSUMER))
-                .map(budget -> budgets.view(budget, key, consumer.name(), plan).thenApply(BudgetModule::ofBudget));
+            return Stream.concat(
+                            config.plan(plan).flatMap(BudgetPolicy::of).stream(),
+                            config.policies().stream()
+                                    .filter(BudgetPolicy.class::isInstance)
+                                    .map(BudgetPolicy.class::cast))
+                    .filter(budget -> budget.keys().equals(BY_CONSUMER))
+                    .map(budget ->
+                            budgets.view(budget, key, consumer.name(), plan).thenApply(BudgetModule::ofBudget));
         });
     }
 

@@ -12,7 +12,9 @@ import io.weir.policy.api.Caches;
 public final class ClusterCacheModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
-        CacheWiring cache = node.provide(CacheWiring.class, CacheWiring.start(node.system(), node.calls(), node.settings().dataDir(), node.get(Telemetry.class)));
+        CacheWiring cache = node.provide(
+                CacheWiring.class,
+                CacheWiring.start(node.system(), node.calls(), node.settings().dataDir(), node.get(Telemetry.class)));
         node.provide(Caches.class, cache.caches());
         node.provide(PurgeService.class, cache.purges());
     }
@@ -20,7 +22,11 @@ public final class ClusterCacheModule implements NodeModule {
     @Override
     public void joined(NodeContext node) {
         CacheWiring cache = node.get(CacheWiring.class);
-        cache.openPeers(node.settings().cluster(), node.system(), node.get(DataPlane.class), node.get(EndpointStatus.EndpointStatuses.class));
+        cache.openPeers(
+                node.settings().cluster(),
+                node.system(),
+                node.get(DataPlane.class),
+                node.get(EndpointStatus.EndpointStatuses.class));
         node.snapshots().onActivate(snapshot -> cache.live(snapshot.document().policies()));
     }
 

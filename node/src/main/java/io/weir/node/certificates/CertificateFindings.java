@@ -38,7 +38,9 @@ final class CertificateFindings {
                     ? certificate(Finding.CRITICAL, certificate, "expires within a day", reason, "")
                     : certificate(Finding.WARNING, certificate, "expires in " + Wording.count(days, "day"), reason, "");
         }
-        return reason.isEmpty() ? Optional.empty() : certificate(Finding.WARNING, certificate, "needs attention", reason, "");
+        return reason.isEmpty()
+                ? Optional.empty()
+                : certificate(Finding.WARNING, certificate, "needs attention", reason, "");
     }
 
     private static Optional<Finding> certificate(

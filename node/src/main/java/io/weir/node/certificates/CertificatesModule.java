@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 public final class CertificatesModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
-        node.provide(CertificateService.class, node.get(CertificateWiring.class).open(node.system(), node.snapshots(), node.get(HttpCalls.class), node.metrics()));
+        node.provide(
+                CertificateService.class,
+                node.get(CertificateWiring.class)
+                        .open(node.system(), node.snapshots(), node.get(HttpCalls.class), node.metrics()));
     }
 
     @Override
@@ -19,7 +22,12 @@ public final class CertificatesModule implements NodeModule {
         CertificateService certificates = admin.get(CertificateService.class);
         admin.add(new CertificateResource(admin.system(), certificates, admin.config()));
         admin.changes().addWarnings(certificates::warnings);
-        admin.status().add("certificates", () -> CompletableFuture.completedFuture(certificates.list().stream()
-            .flatMap(certificate -> CertificateFindings.ofCertificate(certificate, Instant.now()).stream()).toList()));
+        admin.status()
+                .add(
+                        "certificates",
+                        () -> CompletableFuture.completedFuture(certificates.list().stream()
+                                .flatMap(certificate ->
+                                        CertificateFindings.ofCertificate(certificate, Instant.now()).stream())
+                                .toList()));
     }
 }

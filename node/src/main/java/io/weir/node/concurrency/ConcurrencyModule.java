@@ -42,7 +42,8 @@ public final class ConcurrencyModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        ClusterConcurrency concurrency = NodeScope.of(node.system()).keep(ClusterConcurrency.class, () -> new ClusterConcurrency(node.system()));
+        ClusterConcurrency concurrency =
+                NodeScope.of(node.system()).keep(ClusterConcurrency.class, () -> new ClusterConcurrency(node.system()));
         node.snapshots().onRemoval(concurrency.limits()::retain);
         concurrency.registerMetrics(node.metrics());
         node.provide(ConcurrencyLimits.class, concurrency.limits());

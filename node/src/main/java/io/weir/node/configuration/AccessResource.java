@@ -48,8 +48,7 @@ public final class AccessResource implements AdminExtension {
     private final ChangeChecks checks;
     private final Executor blocking;
 
-    public AccessResource(
-            ConfigService config, StoredConsumers stored, ChangeChecks checks, Executor blocking) {
+    public AccessResource(ConfigService config, StoredConsumers stored, ChangeChecks checks, Executor blocking) {
         this.config = config;
         this.stored = stored;
         this.checks = checks;

@@ -411,7 +411,10 @@ public final class ConfigChanges {
         if (!options.dryRun()) {
             return applied.warnings();
         }
-        List<String> inherited = new InheritedState(ports.checks().counts(), ports.usage(), ports.consumers().consumers())
+        List<String> inherited = new InheritedState(
+                        ports.checks().counts(),
+                        ports.usage(),
+                        ports.consumers().consumers())
                 .warnings(applied.before().document(), applied.after().document())
                 .join();
         return Stream.concat(applied.warnings().stream(), inherited.stream()).toList();

@@ -16,8 +16,10 @@ public final class ConfigurationModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         ConsumerStore consumers = admin.get(ConsumerStore.class);
-        ConfigChanges.Services services = new ConfigChanges.Services(admin.ports().cluster(), admin.get(ClusterUsage.class), consumers, admin.changes());
-        admin.add(admin.provide(ConfigResource.class, new ConfigResource(admin.system(), admin.config(), services, admin.blocking())));
+        ConfigChanges.Services services = new ConfigChanges.Services(
+                admin.ports().cluster(), admin.get(ClusterUsage.class), consumers, admin.changes());
+        admin.add(admin.provide(
+                ConfigResource.class, new ConfigResource(admin.system(), admin.config(), services, admin.blocking())));
         admin.add(new RouteResource(admin.config()));
         admin.add(new AccessResource(admin.config(), consumers.consumers(), admin.changes(), admin.blocking()));
     }

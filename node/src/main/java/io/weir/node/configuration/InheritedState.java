@@ -64,7 +64,8 @@ record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, Stored
     }
 
     private CompletableFuture<List<String>> counts(Consumer consumer, GatewayConfig config) {
-        return concat(kept.stream().flatMap(counts -> counts.of(consumer, config).limit(MAX_POLICIES)));
+        return concat(
+                kept.stream().flatMap(counts -> counts.of(consumer, config).limit(MAX_POLICIES)));
     }
 
     private static List<String> warning(Consumer consumer, List<String> counts, Set<String> withUsage) {

@@ -14,18 +14,26 @@ public final class ConsumersModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         ClusterLog log = ClusterLog.get(node.system());
-        StoredConsumers stored = node.provide(StoredConsumers.class, new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion));
+        StoredConsumers stored = node.provide(
+                StoredConsumers.class, new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion));
         Supplier<Snapshot> served = node.lasting().snapshot();
-        node.provide(ConsumerKeys.class, new ConsumerKeys(stored, () -> served.get().document().consumers()));
-        node.provide(ConsumerStore.class, new ConsumerStore(stored,
-            ConsumerStore.Log.of(log, () -> Members.of(node.system()).allAtLeast(Release.V0_5_0)),
-            () -> node.snapshots().current().document().consumers(),
-            key -> node.get(ConsumerStore.KeyCheck.class).problem(key),
-            node.blocking()));
+        node.provide(
+                ConsumerKeys.class,
+                new ConsumerKeys(stored, () -> served.get().document().consumers()));
+        node.provide(
+                ConsumerStore.class,
+                new ConsumerStore(
+                        stored,
+                        ConsumerStore.Log.of(
+                                log, () -> Members.of(node.system()).allAtLeast(Release.V0_5_0)),
+                        () -> node.snapshots().current().document().consumers(),
+                        key -> node.get(ConsumerStore.KeyCheck.class).problem(key),
+                        node.blocking()));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new ConsumerResource(admin.system(), admin.get(ConsumerStore.class), admin.config(), admin.blocking()));
+        admin.add(
+                new ConsumerResource(admin.system(), admin.get(ConsumerStore.class), admin.config(), admin.blocking()));
     }
 }

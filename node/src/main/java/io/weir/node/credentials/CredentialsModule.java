@@ -30,7 +30,14 @@ public final class CredentialsModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         ActorSystem<?> system = node.system();
-        SharedTokens tokens = node.provide(SharedTokens.class, new SharedTokens(onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange), node.get(Sealer.class), InstantSource.system(), Periodic.scheduler(system), node.blocking()));
+        SharedTokens tokens = node.provide(
+                SharedTokens.class,
+                new SharedTokens(
+                        onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
+                        node.get(Sealer.class),
+                        InstantSource.system(),
+                        Periodic.scheduler(system),
+                        node.blocking()));
         node.snapshots().onRemoval(inUse -> {
             if (Members.of(system).leads()) {
                 tokens.retain(node.snapshots().current());
@@ -41,7 +48,11 @@ public final class CredentialsModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         Snapshots snapshots = admin.get(Snapshots.class);
-        admin.status().add("credentials", () -> CompletableFuture.completedFuture(ofCredentials(snapshots.current().upstreams().values())));
+        admin.status()
+                .add(
+                        "credentials",
+                        () -> CompletableFuture.completedFuture(
+                                ofCredentials(snapshots.current().upstreams().values())));
     }
 
     private static List<Finding> ofCredentials(Collection<UpstreamPlan> upstreams) {

@@ -10,9 +10,12 @@ import java.time.InstantSource;
 public final class DiscoveryModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
-        ClusterDns dns = node.provide(ClusterDns.class, ClusterDns.start(node.system(), node.settings().dns(), node.snapshots()));
+        ClusterDns dns = node.provide(
+                ClusterDns.class,
+                ClusterDns.start(node.system(), node.settings().dns(), node.snapshots()));
         dns.registerMetrics(node.metrics());
-        ClusterRegistrations registrations = new ClusterRegistrations(node.system(), node.snapshots(), InstantSource.system());
+        ClusterRegistrations registrations =
+                new ClusterRegistrations(node.system(), node.snapshots(), InstantSource.system());
         node.provide(RegistrationService.class, registrations);
         node.provide(HostResolver.class, registrations.beside(dns, node.get(Pods.class)::of));
         node.beforeFirstRevision(registrations::whenCaughtUp);

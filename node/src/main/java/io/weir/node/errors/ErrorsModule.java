@@ -30,7 +30,12 @@ public final class ErrorsModule implements NodeModule {
     public void start(NodeContext node) throws IOException {
         NodeContext.Lasting process = node.lasting();
         ClusterErrors errors = NodeScope.of(node.system()).keep(ClusterErrors.class, () -> {
-            ClusterErrors started = new ClusterErrors(node.settings().dataDir().resolve("errors"), process.calls(), ConditionalEntries.startLasting(node.system(), NOTES), InstantSource.system(), () -> process.snapshot().get().revision());
+            ClusterErrors started = new ClusterErrors(
+                    node.settings().dataDir().resolve("errors"),
+                    process.calls(),
+                    ConditionalEntries.startLasting(node.system(), NOTES),
+                    InstantSource.system(),
+                    () -> process.snapshot().get().revision());
             started.start();
             process.observers().observe(started::forLoop);
             process.observers().onClose(started::close);
@@ -44,6 +49,7 @@ public final class ErrorsModule implements NodeModule {
     public void addAdmin(AdminParts admin) {
         ClusterErrors errors = admin.get(ClusterErrors.class);
         admin.add(new ErrorResource(errors, admin.get(NameCheck.class), InstantSource.system()));
-        admin.status().add("errors", () -> errors.list(FAILURES).thenApply(report -> ErrorFindings.ofErrors(report, Instant.now())));
+        admin.status().add("errors", () -> errors.list(FAILURES)
+                .thenApply(report -> ErrorFindings.ofErrors(report, Instant.now())));
     }
 }

@@ -17,7 +17,15 @@ import java.util.List;
 public final class EventsModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
-        ClusterEvents events = node.provide(ClusterEvents.class, new ClusterEvents(node.system(), node.snapshots(), node.get(StoredConsumers.class), node.get(HttpCalls.class), node.localSecrets(), InstantSource.system()));
+        ClusterEvents events = node.provide(
+                ClusterEvents.class,
+                new ClusterEvents(
+                        node.system(),
+                        node.snapshots(),
+                        node.get(StoredConsumers.class),
+                        node.get(HttpCalls.class),
+                        node.localSecrets(),
+                        InstantSource.system()));
         node.provide(ConsumerStore.class, node.get(ConsumerStore.class).observedBy(events.ofConsumers()));
         node.provide(Thresholds.class, events.thresholds());
         node.provide(EventReports.class, events);

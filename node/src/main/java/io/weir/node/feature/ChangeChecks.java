@@ -28,7 +28,9 @@ public final class ChangeChecks {
     }
 
     public List<String> warnings(GatewayConfig next) {
-        return warnings.stream().flatMap(warning -> warning.apply(next).stream()).toList();
+        return warnings.stream()
+                .flatMap(warning -> warning.apply(next).stream())
+                .toList();
     }
 
     public void addCounts(Counts kept) {

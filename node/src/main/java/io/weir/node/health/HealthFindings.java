@@ -34,7 +34,8 @@ final class HealthFindings {
         endpoints.forEach(endpoint -> drained.merge(endpoint.upstream(), endpoint.draining(), Boolean::logicalAnd));
         return drained.entrySet().stream()
                 .filter(Map.Entry::getValue)
-                .map(upstream -> new Finding(Finding.CRITICAL, "upstream", upstream.getKey(), "all endpoints drained", "", ""))
+                .map(upstream ->
+                        new Finding(Finding.CRITICAL, "upstream", upstream.getKey(), "all endpoints drained", "", ""))
                 .toList();
     }
 }

@@ -12,14 +12,25 @@ import io.weir.node.state.Probes;
 public final class HealthModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
-        node.provide(HealthService.class, ClusterHealth.start(node.system(), node.settings().name(), node.snapshots(), node.get(Probes.class), node.get(EndpointObservations.class), node.get(ClusterSessions.class)::returning, node.get(ClusterDns.class)));
+        node.provide(
+                HealthService.class,
+                ClusterHealth.start(
+                        node.system(),
+                        node.settings().name(),
+                        node.snapshots(),
+                        node.get(Probes.class),
+                        node.get(EndpointObservations.class),
+                        node.get(ClusterSessions.class)::returning,
+                        node.get(ClusterDns.class)));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
         HealthService health = admin.get(HealthService.class);
         admin.add(new UpstreamResource(admin.config(), health));
-        admin.status().addQuick(() -> health.outages().stream().map(HealthFindings::ofOutage).toList());
+        admin.status()
+                .addQuick(() ->
+                        health.outages().stream().map(HealthFindings::ofOutage).toList());
         admin.status().addQuick(() -> HealthFindings.ofDrained(health.endpoints()));
     }
 }

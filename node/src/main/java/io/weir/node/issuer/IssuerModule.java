@@ -96,7 +96,8 @@ public final class IssuerModule implements NodeModule {
 
     @Override
     public void joined(NodeContext node) {
-        SigningKeys.Store keys = new SigningKeys.Store(node.get(Vault.class), node.blocking(), InstantSource.system(), System::nanoTime);
+        SigningKeys.Store keys =
+                new SigningKeys.Store(node.get(Vault.class), node.blocking(), InstantSource.system(), System::nanoTime);
         node.provide(SigningKeys.Store.class, keys);
         node.provide(OwnIssuer.Directory.class, keys);
     }

@@ -19,7 +19,9 @@ public final class KubernetesModule implements NodeModule {
             node.provide(ControllerStatus.class, Optional::empty);
             return;
         }
-        KubernetesWiring kubernetes = node.provide(KubernetesWiring.class, new KubernetesWiring(node.system(), node.settings(), node.snapshots(), node.get(Sealer.class)));
+        KubernetesWiring kubernetes = node.provide(
+                KubernetesWiring.class,
+                new KubernetesWiring(node.system(), node.settings(), node.snapshots(), node.get(Sealer.class)));
         node.provide(Pods.class, kubernetes::pods);
         node.provide(LocalSecrets.OfCluster.class, new LocalSecrets.OfCluster(kubernetes.secrets()));
         node.provide(ControllerStatus.class, kubernetes::problem);

@@ -86,7 +86,9 @@ public final class RateLimitModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        ClusterLimits limits = node.provide(ClusterLimits.class, ClusterLimits.start(node.system(), InstantSource.system(), node.get(FormerQuotas.class)));
+        ClusterLimits limits = node.provide(
+                ClusterLimits.class,
+                ClusterLimits.start(node.system(), InstantSource.system(), node.get(FormerQuotas.class)));
         node.snapshots().onRemoval(limits::retain);
         limits.registerMetrics(node.metrics());
         node.provide(Limiters.class, limits);
@@ -98,13 +100,16 @@ public final class RateLimitModule implements NodeModule {
         LimitQuery limits = admin.get(LimitQuery.class);
         StoredConsumers stored = admin.get(StoredConsumers.class);
         admin.add(new LimitResource(admin.config(), limits, stored));
-        admin.add(new ConsumerLimitsResource(limits, admin.get(ClusterUsage.class), stored, admin.get(ConsumerKeys.class)));
+        admin.add(new ConsumerLimitsResource(
+                limits, admin.get(ClusterUsage.class), stored, admin.get(ConsumerKeys.class)));
         admin.changes().addCounts((consumer, config) -> config.policies().stream()
-            .filter(Policy.RateLimit.class::isInstance).map(Policy.RateLimit.class::cast)
-            .filter(limit -> limit.keys().equals(BY_CONSUMER))
-            .map(limit -> limit.forPlan(consumer.plan().orElse("")))
-            .filter(limit -> limit.allowance().quota().isPresent())
-            .map(limit -> limits.limit(limit, consumer.key().getBytes(StandardCharsets.UTF_8), consumer.name()).thenApply(RateLimitModule::ofQuota)));
+                .filter(Policy.RateLimit.class::isInstance)
+                .map(Policy.RateLimit.class::cast)
+                .filter(limit -> limit.keys().equals(BY_CONSUMER))
+                .map(limit -> limit.forPlan(consumer.plan().orElse("")))
+                .filter(limit -> limit.allowance().quota().isPresent())
+                .map(limit -> limits.limit(limit, consumer.key().getBytes(StandardCharsets.UTF_8), consumer.name())
+                        .thenApply(RateLimitModule::ofQuota)));
     }
 
     private static List<String> ofQuota(LimitView view) {

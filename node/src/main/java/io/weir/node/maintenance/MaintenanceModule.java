@@ -36,7 +36,8 @@ public final class MaintenanceModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        ClusterMaintenance maintenance = ClusterMaintenance.start(node.system(), node.snapshots().maintenance());
+        ClusterMaintenance maintenance =
+                ClusterMaintenance.start(node.system(), node.snapshots().maintenance());
         node.provide(MaintenanceService.class, maintenance);
         node.readyWhen(maintenance::caughtUp);
     }

@@ -112,7 +112,8 @@ public final class Membership {
     }
 
     /** @param scope of a node that may have had other actor systems, which must have {@link #awaitEnd ended} */
-    public static Membership start(NodeSettings settings, DurableDataAge durable, List<String> pluginRoles, Optional<NodeScope> scope) {
+    public static Membership start(
+            NodeSettings settings, DurableDataAge durable, List<String> pluginRoles, Optional<NodeScope> scope) {
         PekkoInternals.check();
         KnownCores known = KnownCores.read(settings.dataDir());
         Config plain = Notifications.bounded(
@@ -124,7 +125,8 @@ public final class Membership {
                 .orElse(ConfigFactory.empty())
                 .withFallback(plain);
         Downing downing = new Downing(pekko);
-        ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pluginRoles, pekko)), scope);
+        ActorSystem<Void> system =
+                create(downing.config().withFallback(withOwn(settings, durable, pluginRoles, pekko)), scope);
 
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
             LOG.warn(

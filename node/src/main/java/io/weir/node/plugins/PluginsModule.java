@@ -20,7 +20,8 @@ public final class PluginsModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         Plugins.registerMetrics(node.metrics());
-        ClusterPolicyStates states = new ClusterPolicyStates(node.system(), node.get(Limiter.Limiters.class), InstantSource.system());
+        ClusterPolicyStates states =
+                new ClusterPolicyStates(node.system(), node.get(Limiter.Limiters.class), InstantSource.system());
         states.registerMetrics(node.metrics());
         node.provide(PolicyStates.class, states);
         // A revision that is decided is staged in any case, so that nodes can get a new jar one after the other.

@@ -152,7 +152,10 @@ public final class PortalModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        node.provide(PortalServices.class, new PortalServices(node.get(ConsumerStore.class), new ClusterReports(node.services()), InstantSource.system()));
+        node.provide(
+                PortalServices.class,
+                new PortalServices(
+                        node.get(ConsumerStore.class), new ClusterReports(node.services()), InstantSource.system()));
     }
 
     @Override

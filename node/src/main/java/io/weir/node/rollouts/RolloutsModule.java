@@ -13,17 +13,28 @@ import java.time.InstantSource;
 public final class RolloutsModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
-        node.provide(RolloutCounters.class, NodeScope.of(node.system()).keep(RolloutCounters.class, () -> startCounters(node.lasting())));
+        node.provide(
+                RolloutCounters.class,
+                NodeScope.of(node.system()).keep(RolloutCounters.class, () -> startCounters(node.lasting())));
     }
 
     @Override
     public void open(NodeContext node) {
-        node.provide(ClusterRollouts.class, ClusterRollouts.start(node.system(), node.calls(), node.get(ConfigControl.class), node.get(RolloutCounters.class), InstantSource.system(), ClusterRollouts.INTERVAL));
+        node.provide(
+                ClusterRollouts.class,
+                ClusterRollouts.start(
+                        node.system(),
+                        node.calls(),
+                        node.get(ConfigControl.class),
+                        node.get(RolloutCounters.class),
+                        InstantSource.system(),
+                        ClusterRollouts.INTERVAL));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new RolloutResource(admin.get(ClusterRollouts.class), admin.config(), admin.get(ConfigResource.class)));
+        admin.add(
+                new RolloutResource(admin.get(ClusterRollouts.class), admin.config(), admin.get(ConfigResource.class)));
     }
 
     private static RolloutCounters startCounters(NodeContext.Lasting process) {

@@ -89,7 +89,8 @@ public final class DryFilters {
         CoreContext.of(exchange).attach(entry);
         limits.ifPresent(CoreContext.of(exchange)::attach);
         // The cache sees only policy-api, which does not tell a replay from another explanation.
-        boolean stateful = entry.policy.filter(policy -> kind(policy).equals("cache")).isPresent();
+        boolean stateful =
+                entry.policy.filter(policy -> kind(policy).equals("cache")).isPresent();
         return stateful && limits.isEmpty() ? Filter.Outcome.CONTINUE : filter.explain(exchange, entry::note);
     }
 

@@ -183,7 +183,8 @@ final class FilterChain implements CoreModule.CoreGateway {
     }
 
     RouteInspector inspector(List<RouteTable.RouteSpec> specs, List<RoutePlan> plans) {
-        return new RouteInspector(specs, plans, factories.owners, service(Callers.class).configured());
+        return new RouteInspector(
+                specs, plans, factories.owners, service(Callers.class).configured());
     }
 
     /** Resolves policy names, skipping unknown ones. */

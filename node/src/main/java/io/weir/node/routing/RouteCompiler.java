@@ -591,8 +591,8 @@ final class RouteCompiler {
         private @Nullable RoutePlan announced(RequestHead head, RouteMatch match) {
             Preflight preflight = Preflight.of(head);
             RoutePlan plan = preflight == null ? null : find(preflight, match);
-            boolean responses =
-                    plan != null && Arrays.stream(plan.filters()).anyMatch(filter -> filter instanceof Routing.Preflights);
+            boolean responses = plan != null
+                    && Arrays.stream(plan.filters()).anyMatch(filter -> filter instanceof Routing.Preflights);
             return responses ? plan : null;
         }
     }

@@ -51,8 +51,7 @@ public final class SnapshotCompiler {
     private Snapshot compiled(long revision, String documentHash, GatewayConfig document) {
         FilterChain chain = new FilterChain(document, ports, ofModules);
         Map<String, UpstreamPlan> upstreams = upstreams(document, chain);
-        RouteCompiler.CompiledRouting routing =
-                new RouteCompiler(document, upstreams, chain).compile(previous.get());
+        RouteCompiler.CompiledRouting routing = new RouteCompiler(document, upstreams, chain).compile(previous.get());
         previous = new WeakReference<>(routing);
         return new Snapshot(
                 revision, documentHash, document, document.listeners(), routing, upstreams, tcp(document, upstreams));

@@ -28,7 +28,13 @@ public final class SessionsModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) throws IOException {
-        ClusterSessions sessions = node.provide(ClusterSessions.class, ClusterSessions.start(node.system(), node.calls(), node.snapshots(), node.settings().dataDir()));
+        ClusterSessions sessions = node.provide(
+                ClusterSessions.class,
+                ClusterSessions.start(
+                        node.system(),
+                        node.calls(),
+                        node.snapshots(),
+                        node.settings().dataDir()));
         sessions.registerMetrics(node.metrics());
         node.provide(SessionService.class, sessions);
         node.provide(SessionService.SessionQuery.class, sessions);
@@ -36,7 +42,8 @@ public final class SessionsModule implements NodeModule {
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new SessionResource(admin.config(), admin.get(SessionService.SessionQuery.class), admin.get(ConsumerKeys.class)));
+        admin.add(new SessionResource(
+                admin.config(), admin.get(SessionService.SessionQuery.class), admin.get(ConsumerKeys.class)));
     }
 
     @Override

@@ -68,18 +68,22 @@ final class Findings {
             if (member.self() && cluster.isolated()) {
                 found.add(ofNode(Finding.CRITICAL, name, "isolated: it cannot reach a majority and rejects changes"));
             } else if (!member.reachable()) {
-                found.add(ofNode("edge".equals(member.role()) ? Finding.WARNING : Finding.CRITICAL, name, "unreachable"));
+                found.add(
+                        ofNode("edge".equals(member.role()) ? Finding.WARNING : Finding.CRITICAL, name, "unreachable"));
             } else if (!member.status().equals("up")) {
                 found.add(ofNode(Finding.WARNING, name, member.status()));
             } else if (revision == null) {
-                found.add(ofNode(Finding.WARNING, name, "no reply: it is starting, overloaded, or of an earlier release"));
+                found.add(ofNode(
+                        Finding.WARNING, name, "no reply: it is starting, overloaded, or of an earlier release"));
             } else if (revision < newest) {
                 found.add(ofNode(Finding.WARNING, name, "runs revision " + revision + " instead of " + newest));
             }
         }
         cluster.cutOff()
-                .forEach(name -> found.add(
-                        ofNode(Finding.WARNING, name, "removed as unreachable: it may still serve with an old configuration")));
+                .forEach(name -> found.add(ofNode(
+                        Finding.WARNING,
+                        name,
+                        "removed as unreachable: it may still serve with an old configuration")));
         lost.forEach((name, since) -> {
             if (!cluster.cutOff().contains(name)) {
                 boolean votes =
@@ -171,7 +175,8 @@ final class Findings {
                             "low on memory: %d of the %d requests that its heap holds are in progress")
                     .ifPresent(found::add);
             if (has.shedding()) {
-                found.add(ofNode(Finding.CRITICAL, node, "low on CPU: it rejects the requests that it has no time for"));
+                found.add(
+                        ofNode(Finding.CRITICAL, node, "low on CPU: it rejects the requests that it has no time for"));
             }
             ofShare(node, has.sockets(), has.maxSockets(), "low on sockets: %d of %d are open")
                     .ifPresent(found::add);

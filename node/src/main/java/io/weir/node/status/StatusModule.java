@@ -26,7 +26,10 @@ public final class StatusModule implements NodeModule {
      *
      * @param figures those of the nodes that reply, by name
      */
-    record Sources(Supplier<CompletionStage<Map<String, NodeFigures>>> figures, Supplier<NodeResources> held, DiagnosticsResource diagnostics) {}
+    record Sources(
+            Supplier<CompletionStage<Map<String, NodeFigures>>> figures,
+            Supplier<NodeResources> held,
+            DiagnosticsResource diagnostics) {}
 
     @Override
     public void open(NodeContext node) {
@@ -34,9 +37,24 @@ public final class StatusModule implements NodeModule {
         ConfigService config = node.get(ConfigService.class);
         ControllerStatus controller = node.get(ControllerStatus.class);
         Path dataDir = node.settings().dataDir();
-        Supplier<NodeFigures> own = () -> NodeFigures.read(dataPlane.resources(), dataDir, PluginsModule.mismatch(node.system(), config.live().document()), config.failure(), controller.problem());
-        DiagnosticsResource diagnostics = new DiagnosticsResource(node.calls(), node.get(HealthService.class).names(), node.settings().cluster(), controller::problem, dataDir, InstantSource.system(), node.blocking());
-        node.provide(Sources.class, new Sources(StatusResource.share(node.calls(), own, node.blocking()), dataPlane::resources, diagnostics));
+        Supplier<NodeFigures> own = () -> NodeFigures.read(
+                dataPlane.resources(),
+                dataDir,
+                PluginsModule.mismatch(node.system(), config.live().document()),
+                config.failure(),
+                controller.problem());
+        DiagnosticsResource diagnostics = new DiagnosticsResource(
+                node.calls(),
+                node.get(HealthService.class).names(),
+                node.settings().cluster(),
+                controller::problem,
+                dataDir,
+                InstantSource.system(),
+                node.blocking());
+        node.provide(
+                Sources.class,
+                new Sources(
+                        StatusResource.share(node.calls(), own, node.blocking()), dataPlane::resources, diagnostics));
     }
 
     @Override
@@ -46,7 +64,14 @@ public final class StatusModule implements NodeModule {
         Snapshots snapshots = admin.get(Snapshots.class);
         admin.add(new ClusterResource(admin.ports(), health));
         admin.add(new LoadResource(admin.get(NodeCalls.class), admin.get(RecentRequests.class), sources.held()));
-        admin.add(new StatusResource(admin.get(ClusterUsage.class), health, admin.status(), sources.figures(), admin.get(ClusterRollouts.class)::report, () -> snapshots.formerRoutes, InstantSource.system()));
+        admin.add(new StatusResource(
+                admin.get(ClusterUsage.class),
+                health,
+                admin.status(),
+                sources.figures(),
+                admin.get(ClusterRollouts.class)::report,
+                () -> snapshots.formerRoutes,
+                InstantSource.system()));
         admin.add(sources.diagnostics());
     }
 }

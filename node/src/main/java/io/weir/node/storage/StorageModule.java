@@ -23,13 +23,22 @@ public final class StorageModule implements NodeModule {
         ClusterCalls calls = node.calls();
         new ClusterStorage(node.system(), calls, node.settings().dataDir()).registerMetrics(node.metrics());
         BackupModule.Schedules backups = node.get(BackupModule.Schedules.class);
-        node.provide(AlertsModule.StorageProblems.class, () -> ClusterStorage.problems(calls).thenApply(files -> Stream.concat(files.stream(), backups.report().findings().stream()).toList()));
+        node.provide(AlertsModule.StorageProblems.class, () -> ClusterStorage.problems(calls)
+                .thenApply(files -> Stream.concat(files.stream(), backups.report().findings().stream())
+                        .toList()));
     }
 
     @Override
     public void open(NodeContext node) {
         Path dataDir = node.settings().dataDir();
-        DataFiles.Stores stores = new DataFiles.Stores(node.membership(), node.get(ConfigControl.class), node.get(ClusterUsage.class), node.get(ClusterErrors.class), node.get(ClusterAudit.class), node.get(ClusterSessions.class), node.get(Caches.class));
+        DataFiles.Stores stores = new DataFiles.Stores(
+                node.membership(),
+                node.get(ConfigControl.class),
+                node.get(ClusterUsage.class),
+                node.get(ClusterErrors.class),
+                node.get(ClusterAudit.class),
+                node.get(ClusterSessions.class),
+                node.get(Caches.class));
         Verifier.serve(node.system(), node.calls(), dataDir, DataFiles.ofRunning(dataDir, stores));
         node.provide(VerificationResource.Cluster.class, VerificationResource.Cluster.of(node.system()));
     }

@@ -22,11 +22,16 @@ public final class TelemetryModule implements NodeModule {
 
     @Override
     public void open(NodeContext node) {
-        node.get(Telemetry.class).watch(node.membership().view(), node.get(ConfigService.class), node.get(HealthService.class));
+        node.get(Telemetry.class)
+                .watch(node.membership().view(), node.get(ConfigService.class), node.get(HealthService.class));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new LogResource(admin.get(NodeCalls.class), admin.get(RecentRequests.class), admin.get(NameCheck.class), admin.blocking()));
+        admin.add(new LogResource(
+                admin.get(NodeCalls.class),
+                admin.get(RecentRequests.class),
+                admin.get(NameCheck.class),
+                admin.blocking()));
     }
 }

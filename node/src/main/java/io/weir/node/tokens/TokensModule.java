@@ -13,6 +13,7 @@ public final class TokensModule implements NodeModule {
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new TokenResource(admin.system(), admin.ports().tokens(), admin.ports().cluster()));
+        admin.add(new TokenResource(
+                admin.system(), admin.ports().tokens(), admin.ports().cluster()));
     }
 }

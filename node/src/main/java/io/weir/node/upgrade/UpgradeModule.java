@@ -25,9 +25,11 @@ public final class UpgradeModule implements NodeModule {
 
     /** The states of alerts and error groups on all core nodes, as entries of the log. */
     public static CompletionStage<List<Change>> oldEntries(NodeContext node) {
-        return node.get(OldAlerts.class).last().thenCombine(node.get(ClusterErrors.class).copiedNotes(), (alerts, notes) -> Stream.of(
-                        Command.of(AlertsModule.STATES, alerts), Command.of(ErrorsModule.NOTES, notes))
-                .flatMap(command -> command.changes().stream())
-                .toList());
+        return node.get(OldAlerts.class)
+                .last()
+                .thenCombine(node.get(ClusterErrors.class).copiedNotes(), (alerts, notes) -> Stream.of(
+                                Command.of(AlertsModule.STATES, alerts), Command.of(ErrorsModule.NOTES, notes))
+                        .flatMap(command -> command.changes().stream())
+                        .toList());
     }
 }

@@ -23,7 +23,10 @@ public final class UsageModule implements NodeModule {
         AbsentNodes.get(node.system()).onLost((name, id) -> usage.onLost(name, id, Instant.now()));
         usage.registerMetrics(node.metrics());
         node.beforePromotion(usage::catchUp);
-        ClusterSpending spending = scope.keep(ClusterSpending.class, () -> new ClusterSpending(node.system(), node.lasting().calls(), node.get(ConsumerKeys.class), InstantSource.system()));
+        ClusterSpending spending = scope.keep(
+                ClusterSpending.class,
+                () -> new ClusterSpending(
+                        node.system(), node.lasting().calls(), node.get(ConsumerKeys.class), InstantSource.system()));
         node.provide(Spending.class, spending);
         node.provide(SpendReports.class, spending);
     }
@@ -36,14 +39,20 @@ public final class UsageModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         ClusterUsage usage = admin.get(ClusterUsage.class);
-        NameCheck names = admin.provide(NameCheck.class, new NameCheck(admin.config(), usage, admin.get(StoredConsumers.class)));
+        NameCheck names =
+                admin.provide(NameCheck.class, new NameCheck(admin.config(), usage, admin.get(StoredConsumers.class)));
         admin.add(new UsageResource(usage, names, InstantSource.system()));
         admin.add(new SpendResource(admin.get(SpendReports.class), InstantSource.system()));
     }
 
     private static ClusterUsage startUsage(NodeContext node) throws IOException {
-        ClusterUsage usage = new ClusterUsage(node.settings().dataDir().resolve("usage"), node.settings().usageMaxBytes(), node.lasting().calls(), InstantSource.system(),
-                Optional.of(new DailyUsage(ClusterLog.get(node.system()), InstantSource.system())), node.get(ConsumerKeys.class));
+        ClusterUsage usage = new ClusterUsage(
+                node.settings().dataDir().resolve("usage"),
+                node.settings().usageMaxBytes(),
+                node.lasting().calls(),
+                InstantSource.system(),
+                Optional.of(new DailyUsage(ClusterLog.get(node.system()), InstantSource.system())),
+                node.get(ConsumerKeys.class));
         usage.start();
         node.lasting().observers().observe(usage::forLoop);
         node.lasting().observers().onClose(usage::close);

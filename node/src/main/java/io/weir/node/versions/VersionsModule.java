@@ -20,12 +20,14 @@ public final class VersionsModule implements NodeModule {
         filters.optional(Stage.ADAPT, route -> route.description()
                 .version()
                 .filter(RouteDescription.Version::isAdapted)
-                .map(version -> AdaptedVersion.of(version.api(), version.own(), gateway.files()).filter(workers)));
+                .map(version -> AdaptedVersion.of(version.api(), version.own(), gateway.files())
+                        .filter(workers)));
     }
 
     @Override
     public void start(NodeContext node) {
-        ClusterTraffic traffic = new ClusterTraffic(node.system(), node.calls(), node.get(TrafficService.VersionCallers.class));
+        ClusterTraffic traffic =
+                new ClusterTraffic(node.system(), node.calls(), node.get(TrafficService.VersionCallers.class));
         node.provide(TrafficService.class, traffic);
         node.handOver("version-callers", traffic::handOver);
         node.beforePromotion(traffic::catchUp);
@@ -33,6 +35,11 @@ public final class VersionsModule implements NodeModule {
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new VersionResource(admin.config(), admin.get(TrafficService.class), admin.get(ClusterUsage.class), admin.get(ConsumerKeys.class), InstantSource.system()));
+        admin.add(new VersionResource(
+                admin.config(),
+                admin.get(TrafficService.class),
+                admin.get(ClusterUsage.class),
+                admin.get(ConsumerKeys.class),
+                InstantSource.system()));
     }
 }

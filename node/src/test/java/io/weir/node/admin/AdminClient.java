@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
+import io.weir.node.testkit.TestKind;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -41,6 +42,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** The admin API of a node that has started. */
     static AdminServer serve(ActorSystem<?> system, AdminServices ports, AdminListenerSettings listening) {
+        TestKind.WIRE.requireTag();
         NodeLifecycle lifecycle = new NodeLifecycle();
         AdminServer server = AdminServer.bind(system, listening, lifecycle)
                 .toCompletableFuture()

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a browser can be made to send by a page from elsewhere does nothing. */
+@Tag("wire")
 class AdminHostGuardTest {
     private static final String DRAIN = "/v1/upstreams/orders/endpoints/127.0.0.1:9001/drain";
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Configuration;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 class ExplainAmbiguityTest {
     @Test
     void namesTheListenersThatFitAndHowToChoose() throws Exception {

@@ -120,14 +120,16 @@ public final class FakeNode implements ClusterView, ConfigService {
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
                 () -> listening,
                 () -> false);
-        ConsumerStore consumers = new TestConsumers(get(ConsumerStore.KeyCheck.class)).store(() -> config.live().document().consumers());
-        NodeServices all = services
-                .with(Snapshots.class, new Snapshots())
+        ConsumerStore consumers = new TestConsumers(get(ConsumerStore.KeyCheck.class))
+                .store(() -> config.live().document().consumers());
+        NodeServices all = services.with(Snapshots.class, new Snapshots())
                 .with(NodeCalls.class, logCalls)
                 .with(PolicyStates.class, FakeServices.localStates())
                 .with(SpendReports.class, TestUsage.NO_SPENDING)
                 .with(ClusterUsage.class, usage)
-                .with(ConsumerKeys.class, new ConsumerKeys(consumers.consumers(), () -> config.live().document().consumers()))
+                .with(ConsumerKeys.class, new ConsumerKeys(consumers.consumers(), () -> config.live()
+                        .document()
+                        .consumers()))
                 .with(ConsumerStore.class, consumers)
                 .with(StoredConsumers.class, consumers.consumers());
         return new AdminServices(

@@ -10,11 +10,13 @@ import java.nio.charset.StandardCharsets;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Health checks as load balancers and orchestrators send them, byte by byte. */
+@Tag("wire")
 class HealthCheckTest {
     private final ActorSystem<?> system = AdminClient.system();
     private final FakeNode node = new FakeNode();

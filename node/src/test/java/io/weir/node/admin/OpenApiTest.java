@@ -55,9 +55,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The description of the admin API says what is so, and nothing else. */
+@Tag("wire")
 class OpenApiTest {
     private static final Map<String, Class<? extends Record>> RESPONSES = Map.ofEntries(
             Map.entry("Concurrency", ConcurrencyReport.class),

@@ -28,12 +28,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's visit to the dashboard of a real node, in Chromium. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 final class ProcessDashboardTest {
     private static final String HOSTILE = "<script>alert(1)</script>";
     /** {@code -Dweir.pictures} saves each page in {@code target/dashboard}. */

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/cache} does what its README says. */
+@Tag("wire")
 class CacheExampleTest {
     private static final Path FOLDER = Path.of("../examples/cache");
     private static ExampleBackend backend;

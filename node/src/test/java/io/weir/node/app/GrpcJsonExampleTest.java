@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code examples/grpc-json} does what its README says. */
+@Tag("wire")
 class GrpcJsonExampleTest {
     private static final Path FOLDER = Path.of("../examples/grpc-json");
     private static ExampleBackend backend;

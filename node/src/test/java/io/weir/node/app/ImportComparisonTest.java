@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends the same requests to the real nginx or HAProxy and to Weir with the imported configuration. */
+@Tag("wire")
 class ImportComparisonTest {
     private static final List<String> HEADERS =
             List.of("Host", "X-Real-IP", "X-Forwarded-For", "X-Forwarded-Proto", "X-Test");

@@ -11,11 +11,13 @@ import io.weir.node.testkit.WireMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kong's plugins that edit bodies, contain Lua, or admit nobody. */
+@Tag("wire")
 class ImportKongPluginsTest {
     @TempDir
     private Path folder;

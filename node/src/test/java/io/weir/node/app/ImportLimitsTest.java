@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kong's limits of consumers and groups, as clients see them in {@code RateLimit-Policy}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("wire")
 class ImportLimitsTest {
     private static final String SOURCE =
             """

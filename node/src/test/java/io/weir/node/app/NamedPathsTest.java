@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Settings that lead to nothing, or to something of another kind. */
+@Tag("cluster")
 final class NamedPathsTest {
     private static final String CLUSTER_TLS =
             "weir.cluster.tls.certificate=FILE weir.cluster.tls.key=FILE weir.cluster.tls.trust=FILE";

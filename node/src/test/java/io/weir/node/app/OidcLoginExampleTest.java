@@ -15,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/oidc-login} does what its README shows, with the requests spread over three gateways. */
+@Tag("wire")
 class OidcLoginExampleTest {
     private static final Path FOLDER = Path.of("../examples/oidc-login");
 

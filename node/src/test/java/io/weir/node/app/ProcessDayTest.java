@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * missing file. The configuration is changed after each event.
  */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessDayTest {
     private static final int NODES = 3;
     private static final int CLIENTS = Scale.of(3, 9);

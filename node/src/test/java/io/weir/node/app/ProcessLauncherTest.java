@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node as in production: the real launcher, its class archive, and the flags of the optimizing compiler. */
+@Tag("process")
 class ProcessLauncherTest {
     private static final long PREPARE_SECONDS = 480;
     /** A line of {@code Compiler.codelist}: number, tier, state, method. */

@@ -25,10 +25,12 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the .deb below a folder, starts it as its unit does with the Java modules of the image, and removes it. */
+@Tag("wire")
 class ProcessPackageTest {
     @TempDir
     private Path folder;

@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node loads for a plain proxy. Each class costs about 0.1 ms and 6 KB. */
+@Tag("process")
 class ProcessStartTest {
     private static final int MAX_CLASSES = 14_000;
     /** Verification loads a few types of a library, which does not start it. */

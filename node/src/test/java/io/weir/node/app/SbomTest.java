@@ -20,10 +20,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code packaging/Sbom.java}, which completes and checks the bill of materials of each package. */
+@Tag("wire")
 class SbomTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String CLASS_PATH = System.getProperty("java.class.path");

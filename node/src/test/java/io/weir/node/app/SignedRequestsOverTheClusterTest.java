@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three gateways of one cluster, and one who sends what she has overheard to all of them. */
+@Tag("cluster")
 final class SignedRequestsOverTheClusterTest {
     private static final RequestSigner SIGNER = Signers.of(SignatureAlgorithm.ED25519);
     private static final String POLICY = "{ signature: { leeway: 0s, nonce: required } }";

@@ -11,9 +11,11 @@ import io.weir.node.testkit.WireMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/single-page-app} behaves as its README describes. */
+@Tag("wire")
 class SinglePageAppExampleTest {
     private static final Path FOLDER = Path.of("../examples/single-page-app");
 

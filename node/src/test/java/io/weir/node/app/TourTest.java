@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every command of docs/tour.md on a real demo, and compares the output. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class TourTest {
     private static final Pattern DEMO = Pattern.compile("^  DEMO=(.*)$", Pattern.MULTILINE);
     private static final Pattern TOKEN = Pattern.compile("^  TOKEN=(.*)$", Pattern.MULTILINE);

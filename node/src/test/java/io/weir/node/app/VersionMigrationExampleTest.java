@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code examples/version-migration} does what its README says. */
+@Tag("wire")
 class VersionMigrationExampleTest {
     private static final Path FOLDER = Path.of("../examples/version-migration");
     private static final String CHECK = "./weir check ";

@@ -18,9 +18,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/websocket} does what its README says. */
+@Tag("wire")
 class WebSocketExampleTest {
     private static final Path FOLDER = Path.of("../examples/websocket");
     private static ExampleBackend backend;

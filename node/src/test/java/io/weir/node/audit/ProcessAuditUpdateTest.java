@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Release 0.4.0 has all audit entries in a set of the log. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessAuditUpdateTest {
     private static final String DOCUMENT = "weir: 1\nlisteners: [{ name: public, address: '127.0.0.1:@PORT@' }]";
     private static final String NEW_BACKUP = "{\"head\":{\"format\":2}}\n{\"end\":true}";

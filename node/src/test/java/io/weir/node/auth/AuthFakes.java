@@ -29,17 +29,25 @@ public final class AuthFakes implements FakeServices, FakeNode.Feature {
     @Override
     public NodeServices addTo(NodeServices services) {
         return services.with(Revocations.class, Revocations.NONE)
- .with(IdentityProviders.class, new IdentityProviders(FakePorts::nobodyThere, FakePorts.NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS))
- .with(ReplayDetector.class, new LocalReplays()).with(StoredConsumers.class, StoredConsumers.NONE);
+                .with(
+                        IdentityProviders.class,
+                        new IdentityProviders(
+                                FakePorts::nobodyThere,
+                                FakePorts.NO_SECRETS,
+                                Sealer.UNAVAILABLE,
+                                Runnable::run,
+                                NO_ENDS))
+                .with(ReplayDetector.class, new LocalReplays())
+                .with(StoredConsumers.class, StoredConsumers.NONE);
     }
 
     @Override
     public void addTo(FakeNode node) {
-FakeRevocations revocations = node.provide(FakeRevocations.class, new FakeRevocations());
-node.provide(RevocationService.class, revocations);
-node.provide(ConsumerStore.KeyCheck.class, VerificationKey::problem);
-node.freshness = revocations.freshness();
-node.readyWhen(revocations::caughtUp);
+        FakeRevocations revocations = node.provide(FakeRevocations.class, new FakeRevocations());
+        node.provide(RevocationService.class, revocations);
+        node.provide(ConsumerStore.KeyCheck.class, VerificationKey::problem);
+        node.freshness = revocations.freshness();
+        node.readyWhen(revocations::caughtUp);
     }
 
     /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */
@@ -51,16 +59,16 @@ node.readyWhen(revocations::caughtUp);
     public static UnaryOperator<CompilerPorts> asking(
             HttpCalls calls, Secrets secrets, Sealer sealing, Revocations revocations, Executor workers) {
         return ports -> FakePorts.with(ports, secrets, workers)
-                        .with(Revocations.class, revocations)
-                        .with(HttpCalls.class, calls)
-                        .with(
-                                IdentityProviders.class,
-                                new IdentityProviders(
-                                        calls,
-                                        secrets,
-                                        sealing,
-                                        workers,
-                                        revocations instanceof SessionRevoker ends ? ends : NO_ENDS));
+                .with(Revocations.class, revocations)
+                .with(HttpCalls.class, calls)
+                .with(
+                        IdentityProviders.class,
+                        new IdentityProviders(
+                                calls,
+                                secrets,
+                                sealing,
+                                workers,
+                                revocations instanceof SessionRevoker ends ? ends : NO_ENDS));
     }
 
     public static AuthPorts ports(CompilerPorts ports) {

@@ -17,9 +17,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code consumer-groups}, with a server that names whichever consumer it likes. */
+@Tag("wire")
 class ConsumerScopeTest {
     @Test
     void aPolicyIdentifiesOnlyConsumersOfItsGroups() {

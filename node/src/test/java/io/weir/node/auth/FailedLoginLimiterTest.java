@@ -39,9 +39,11 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 final class FailedLoginLimiterTest {
     private static final int FAILURES = 3;
     private static final FailedLoginLimit TERMS = new FailedLoginLimit(FAILURES, Duration.ofHours(10));
@@ -103,8 +105,8 @@ final class FailedLoginLimiterTest {
 
     @Test
     void theFailuresOfARemovedPolicyTakeNoMemory() {
-        AuthenticationState state =
-                new AuthenticationState(AuthFakes.ports(FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE)));
+        AuthenticationState state = new AuthenticationState(
+                AuthFakes.ports(FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE)));
         Requirement basic = Requirement.anyOf(new Credential.Basic("weir", Optional.empty()));
         Policy.Authenticate policy = new Policy.Authenticate("team", basic, false, Map.of(), Optional.of(TERMS), false);
         Reference<FailedLoginLimiter> removed = new WeakReference<>(state.guesses(policy));

@@ -10,12 +10,14 @@ import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.Filter.Outcome;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What of signed requests counts as a guess, and what is taken out of them. */
+@Tag("wire")
 final class SignatureAuthenticatorTest {
     private static final RequestSigner OTHER = RequestSigner.of(SignatureAlgorithm.HMAC_SHA256);
     private static final String GOOD = SignedText.get("/a").by(SignedFilters.SIGNER, SignedFilters.ID);

@@ -28,8 +28,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 final class SignatureKeysTest {
     private static final String BASE = "what is signed";
     private static final RequestSigner ONE = RequestSigner.of(SignatureAlgorithm.HMAC_SHA256);

@@ -59,6 +59,9 @@ final class SignedFilters {
                 Credential.Hmac.HEADERS, List.of(HMAC), Credential.Hmac.CLOCK_SKEW, Credential.Replay.ALLOW, 1000);
         Policy.Authenticate policy = Policy.Authenticate.of("in", Requirement.anyOf(signature, hmac));
         return AuthenticateFilter.of(
-                policy, new ConsumerIndex(List.of(acme), Revocations.NONE), AuthFakes.ports(ports), new AuthenticationState(AuthFakes.ports(ports)));
+                policy,
+                new ConsumerIndex(List.of(acme), Revocations.NONE),
+                AuthFakes.ports(ports),
+                new AuthenticationState(AuthFakes.ports(ports)));
     }
 }

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever stands in the fields of signed requests: nothing escapes, and nobody is let in. */
+@Tag("wire")
 final class SignedRequestsFuzzTest {
     private static final int ROUNDS = Scale.of(5_000, 300_000);
     private static final String ALPHABET = "abz019\"\\:;=,()?@% \t*-._/+{}[]<>!#$&'|~\u00e4\u0000";

@@ -7,8 +7,10 @@ import io.weir.node.admin.FakeNode;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 class BackupResourceTest {
     private final FakeNode node = new FakeNode();
     private final AdminClient admin = AdminClient.of(node);
@@ -35,7 +37,9 @@ class BackupResourceTest {
             assertThat(admin.post("/v1/restore", body).statusCode()).as(body).isEqualTo(400);
         }
         assertThat(admin.post("/v1/restore", state).statusCode()).isEqualTo(200);
-        assertThat(node.get(FakeBackups.class).restored).extracting(BackupService.Backup::sets).containsExactly(FakeBackups.SETS);
+        assertThat(node.get(FakeBackups.class).restored)
+                .extracting(BackupService.Backup::sets)
+                .containsExactly(FakeBackups.SETS);
     }
 
     @Test

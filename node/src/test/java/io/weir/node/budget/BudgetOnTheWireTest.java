@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Budgets and providers on a gateway with sockets. An input token costs 1 millionth, a cached one a half, an output token 10. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 class BudgetOnTheWireTest {
     private static final String CHAT = "/v1/chat/completions";
     private static final String ASK = "{'model':'m','max_tokens':100}";

@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes whose caches know each other, of which one dies or says nothing, or whose backend is slow; over real sockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheThroughDeathsTest {
     private static final String REQUEST = "GET /a HTTP/1.1\r\nHost: example.com\r\n\r\n";
     private static final String HALF = "0123456789abcdef".repeat(4 * 1024); // 64 KiB

@@ -33,10 +33,12 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members in one process, with gateways and caches, over real sockets. */
+@Tag("cluster")
 final class ClusterPeersTest {
     private static final int ROUNDS = Scale.of(10, 100);
     private static final int RESTART_EVERY = 8;

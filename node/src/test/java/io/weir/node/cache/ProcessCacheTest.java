@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes as real processes with one cache, on disk as well. {@code -Dweir.seed=N} chooses the same again.
  */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessCacheTest {
     private static final int NODES = 3;
     private static final int CLIENTS = 300;

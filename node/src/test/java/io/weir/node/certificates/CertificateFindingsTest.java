@@ -17,7 +17,8 @@ class CertificateFindingsTest {
         List<X509Certificate> chain = FakeCertificates.SHOP.chain();
         CertificateService.Status status = new CertificateService.Status(
                 "shop", "uploaded", chain, Optional.empty(), false, true, "", Optional.empty());
-        assertThat(CertificateFindings.ofCertificate(status, ExpiryLevel.end(chain).minus(Duration.ofHours(hoursLeft)))
+        assertThat(CertificateFindings.ofCertificate(
+                                status, ExpiryLevel.end(chain).minus(Duration.ofHours(hoursLeft)))
                         .map(finding -> finding.severity() + " " + finding.text()))
                 .isEqualTo(Optional.ofNullable(expected));
     }

@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is uploaded on one node is in use on all, also on those that come later; nothing of it can be read on a disk. */
+@Tag("cluster")
 final class CertificateManagerTest {
     private static final TestCa CA = TestCa.root("Test Root");
     private static final byte[] NO_OCSP = new byte[0];

@@ -25,10 +25,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All nodes make tickets with one key and open each other's. */
+@Tag("cluster")
 final class ClusterTicketKeysTest {
     @TempDir
     private Path folder;

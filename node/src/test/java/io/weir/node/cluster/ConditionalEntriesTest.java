@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.testkit.InProcessCluster;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class ConditionalEntriesTest {
     @Test
     void onlyTheFirstOfTwoChangesOfAnEntryTakesEffect(@TempDir Path folder) {

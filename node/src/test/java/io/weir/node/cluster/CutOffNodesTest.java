@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Address;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 final class CutOffNodesTest {
     @Test
     void aRemovedNodeIsMissingUntilItsProcessHasEnded(@TempDir Path directory) throws Exception {

@@ -22,9 +22,11 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class EdgeNodeTest {
     private final Map<Address, SharedEntries> entries = new ConcurrentHashMap<>();
     private final Map<Address, Map<String, String>> seen = new ConcurrentHashMap<>();

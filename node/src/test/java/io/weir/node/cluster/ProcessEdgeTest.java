@@ -24,12 +24,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One core node and two edge nodes as real processes. The edge nodes are most of the nodes, and the cluster does not need them. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessEdgeTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;

@@ -25,12 +25,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Core and edge nodes are updated one after the other, under load and on their data directories. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessUpdateTest {
     /** No period of a quota or budget ends during a test. */
     private static final Instant MID_MONTH = Instant.parse("2026-06-10T10:00:00Z");

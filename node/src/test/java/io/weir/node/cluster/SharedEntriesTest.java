@@ -7,9 +7,11 @@ import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class SharedEntriesTest {
     @Test
     void aChangeIsAppliedOnAllNodesWhenItCompletesAndSurvivesTheirRestart(@TempDir Path folder) {

@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * properties of {@link Trial}.
  */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessCombinationsTest {
     private static final int PER_REVISION = 250;
     private static final int THREADS = 6;

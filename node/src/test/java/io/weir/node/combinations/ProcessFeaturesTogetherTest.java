@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Features that once went wrong together, with their right results. Each test has a configuration of its own on one node. */
 @ExtendWith(ClusterSlot.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("process")
 class ProcessFeaturesTogetherTest {
     private static final String CHAT = Trial.POSTED;
     private static final String ASK = "{\"model\":\"m\",\"max_tokens\":10}";

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 class ConcurrencyResourceTest {
     @Test
     void aReleaseReportsWhetherThereWasAHold() throws Exception {

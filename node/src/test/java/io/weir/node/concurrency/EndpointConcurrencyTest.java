@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Workers that take one job each, behind two nodes. A job ends when the test lets it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
+@Tag("cluster")
 class EndpointConcurrencyTest {
     private final Map<String, CompletableFuture<Void>> jobs = new ConcurrentHashMap<>();
     private final AtomicInteger mostAtOneWorker = new AtomicInteger();

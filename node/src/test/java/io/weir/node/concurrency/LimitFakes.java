@@ -22,8 +22,8 @@ public final class LimitFakes implements FakeServices, FakeNode.Feature {
 
     @Override
     public void addTo(FakeNode node) {
-node.provide(LimitQuery.class, node.provide(FakeLimits.class, new FakeLimits()));
-node.provide(HoldService.class, new FakeHolds());
+        node.provide(LimitQuery.class, node.provide(FakeLimits.class, new FakeLimits()));
+        node.provide(HoldService.class, new FakeHolds());
     }
 
     private static final class FakeHolds implements HoldService {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Parts, objects, history and confirmation through the admin APIs of three members. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("cluster")
 class ConfigChangesTest {
     private static final String HASH = "$pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU";
     private static final String MAIN =
@@ -104,13 +106,15 @@ class ConfigChangesTest {
         node.config = config;
         node.usage = usage;
         RolloutCounters counters = new RolloutCounters(upstream -> 0);
-        node.provide(ClusterRollouts.class, ClusterRollouts.start(
-                system,
-                calls,
-                config,
-                counters,
-                () -> Instant.ofEpochMilli(rolloutMillis.get()),
-                Duration.ofMillis(50)));
+        node.provide(
+                ClusterRollouts.class,
+                ClusterRollouts.start(
+                        system,
+                        calls,
+                        config,
+                        counters,
+                        () -> Instant.ofEpochMilli(rolloutMillis.get()),
+                        Duration.ofMillis(50)));
         Member member = new Member(node, AdminClient.of(node), usage, counters, calls, new AtomicLong());
         config.onActivate(() -> member.counted.set(config.live().revision()));
         members.add(member);

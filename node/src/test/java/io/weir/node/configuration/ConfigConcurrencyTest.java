@@ -18,10 +18,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes that are proposed at once, at different nodes. */
+@Tag("cluster")
 class ConfigConcurrencyTest {
     private static final int CHANGES = 9;
 

@@ -18,9 +18,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class ConfigControlTest {
     @Test
     void aChangeGoesLiveOnAllNodesOrOnNone(@TempDir Path directory) throws IOException {

@@ -12,12 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that change under running nodes: lists, the configuration file and the access log. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessFilesTest {
     private static final String DOCUMENT =
             """

@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stored consumers on a core node and an edge node, whose tables are small enough to reach their files. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessConsumersTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;

@@ -36,12 +36,14 @@ import org.apache.commons.codec.binary.Hex;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.codec.digest.HmacAlgorithms;
 import org.apache.commons.codec.digest.HmacUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class BackendCredentialsTest {
     private static final String OAUTH2 =
             "credentials: { oauth2: { token-url: 'https://idp.example/token', client-id: weir, client-secret: 'env:A', scopes: [a, b], audience: api, resource: 'urn:r' } }";

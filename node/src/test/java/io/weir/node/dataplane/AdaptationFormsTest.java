@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Adapted versions in all forms of messages: where versions are named, how bodies come, which wires they take. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class AdaptationFormsTest {
     private static String document(String address, String by, String more, String api) {
         return """

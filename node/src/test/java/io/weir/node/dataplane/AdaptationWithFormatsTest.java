@@ -7,11 +7,13 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clients or backends of an adapted version that do not speak JSON. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class AdaptationWithFormatsTest {
     private static final String DOCUMENT =
             """

@@ -37,6 +37,7 @@ import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long TLS connections to endpoints are used, what they show, and what changes them. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class BackendTlsConnectionsTest {
     private static final TestCa CA = TestCa.root("Backends");
     private static final TestCa OTHER = TestCa.root("Other backends");

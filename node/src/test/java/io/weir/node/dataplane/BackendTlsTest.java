@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** TLS between the gateway and endpoints: whom it believes, and what becomes of requests when it does not. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class BackendTlsTest {
     private static final TestCa CA = TestCa.root("Backends");
     private static final TestCa STRANGER = TestCa.root("Nobody knows");

@@ -18,12 +18,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one side does not take, the other is not asked for. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class BackpressureTest {
     private static final int SIZE = Scale.of(40_000_000, 100_000_000);
     /** Kernel buffers of four sockets and the gateway's watermarks; the gateway's memory would take all. */

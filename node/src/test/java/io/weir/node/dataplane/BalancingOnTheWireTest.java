@@ -17,11 +17,13 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Which endpoint an exchange goes to. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class BalancingOnTheWireTest {
     @Test
     void explainsWhyAServerThatFailsAtOnceGetsLess() {

@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bodies in every framing, both ways. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class BodiesTest {
     private static final String CHUNKED = "Transfer-Encoding: chunked\r\n";
 

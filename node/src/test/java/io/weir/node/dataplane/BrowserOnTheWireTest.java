@@ -21,11 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A page in a real browser, where the machine has Chromium: WebSocket, server-sent events and gRPC-Web at once. */
+@Tag("wire")
 final class BrowserOnTheWireTest {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
 

@@ -10,10 +10,12 @@ import io.weir.node.testkit.WireMessage;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("wire")
 class ChallengeResponsesTest {
     private static final TestCa CA = TestCa.root("root");
     private static final String OPEN = "/.well-known/acme-challenge/open-1_X";

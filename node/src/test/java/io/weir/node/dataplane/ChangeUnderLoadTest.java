@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Revisions come while traffic runs, and no request pays for it. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ChangeUnderLoadTest {
     private static final int CLIENTS = 4;
     private static final int REVISIONS = 50;

@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A listener's {@code client-address-header} and {@code underscore-headers}. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ClientHeadersTest {
     private static final String ROUTES =
             """

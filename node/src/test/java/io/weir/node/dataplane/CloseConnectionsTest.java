@@ -12,11 +12,13 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What {@code health.close-connections} does to each kind of HTTP connection. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CloseConnectionsTest {
     private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
 

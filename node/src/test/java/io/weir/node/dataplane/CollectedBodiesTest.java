@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A filter that has to see the whole body before it decides. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CollectedBodiesTest {
     private static final int MAX = 1000;
     private static final String CHUNKED = "Transfer-Encoding: chunked\r\n";

@@ -14,11 +14,13 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** {@code max-connection-age} of listeners and upstreams. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ConnectionAgeTest {
     private static final String AGE = "max-connection-age: 100ms";
     private static final String H2C = "protocols: [h2c]";

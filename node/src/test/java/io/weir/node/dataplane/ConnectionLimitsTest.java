@@ -13,11 +13,13 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.UncheckedIOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What one address may do at a listener; all connections of a test are from one. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ConnectionLimitsTest {
     private static String document(String listener) {
         return Documents.toAddresses("127.0.0.1:1")

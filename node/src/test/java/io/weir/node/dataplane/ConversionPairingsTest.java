@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Everything that converts messages, between every client's protocol and every backend's, both ways, small and large. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ConversionPairingsTest {
     private static final String DOCUMENT =
             """

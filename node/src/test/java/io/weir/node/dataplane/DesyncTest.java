@@ -13,6 +13,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** No byte of one exchange is ever taken for one of another. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class DesyncTest {
     private static final String EVIL = TestBackend.ok("evil");
 

@@ -20,11 +20,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A response that is sent before the request is complete reaches a client that first sends its whole body. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class EarlyResponseTest {
     private static final TestCa CA = TestCa.root("early");
     private static final int ROUNDS = Scale.of(2, 12);

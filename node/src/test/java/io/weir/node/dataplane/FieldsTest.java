@@ -11,6 +11,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of the fields of requests and answers. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class FieldsTest {
     private final TestBackend backend = TestBackend.answering(request -> WireMessage.lines(
             "HTTP/1.1 200 OK",

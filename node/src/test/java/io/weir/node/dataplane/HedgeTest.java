@@ -16,6 +16,7 @@ import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code hedge} of a route. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class HedgeTest {
     private static final String SOON = "hedge: { after: 1ms, budget: 100% }";
 

@@ -14,12 +14,14 @@ import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An endpoint that says anything at all, beside one that does not. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2BackendFuzzTest {
     private static final String[] FIELDS = {
         ":status",

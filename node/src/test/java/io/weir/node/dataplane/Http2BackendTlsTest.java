@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is agreed upon with endpoints, over TLS and without; and those that keep to nothing. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2BackendTlsTest {
     private static final TestCa CA = TestCa.root("Backends");
     private static final TestCertificate GOOD =

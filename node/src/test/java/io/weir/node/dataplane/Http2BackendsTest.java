@@ -14,6 +14,7 @@ import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients of HTTP/1.1 say to backends of HTTP/2, frame by frame, and what becomes of the answers. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2BackendsTest {
     private static final String HOST = "Host: example.com\r\n";
 

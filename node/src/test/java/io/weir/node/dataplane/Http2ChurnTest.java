@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Endpoints of HTTP/2 that come and go under load. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2ChurnTest {
     private static final int CLIENTS = 8;
     private static final int REQUESTS = 150;

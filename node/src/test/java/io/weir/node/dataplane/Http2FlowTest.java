@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is slow holds nobody else, and costs no more than its window (RFC 9113 §5.2). */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2FlowTest {
     private static final int STREAM_WINDOW = StreamWindow.MIN_BYTES;
     private static final int PART = 8_000;

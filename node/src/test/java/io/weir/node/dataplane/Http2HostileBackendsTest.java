@@ -17,12 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Endpoints that do not speak HTTP/2 as they have to (RFC 9113), beside one that does. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2HostileBackendsTest {
     private static final String BIG = "x".repeat(40_000);
 

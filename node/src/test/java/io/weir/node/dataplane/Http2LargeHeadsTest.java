@@ -9,11 +9,13 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Endpoints that say how large a head may be (SETTINGS_MAX_HEADER_LIST_SIZE, RFC 9113 §6.5.2). */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2LargeHeadsTest {
     private static final int MAX_HEADER_LIST_SIZE = 6;
 

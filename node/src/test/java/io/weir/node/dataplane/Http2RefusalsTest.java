@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Endpoints of HTTP/2 that do not take what comes: they refuse, leave, or take few at once. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2RefusalsTest {
     private static final int REFUSED_STREAM = 7;
 

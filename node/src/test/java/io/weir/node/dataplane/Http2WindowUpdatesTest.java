@@ -9,11 +9,13 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Honest endpoints that say often what they have read. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class Http2WindowUpdatesTest {
     private static final String PART = "x".repeat(50_000);
     private static final int PARTS = 600;

@@ -9,6 +9,7 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Policies that keep clients on HTTPS, on a gateway with a plain and a secure listener. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class HttpsPoliciesTest {
     private static final TestCa CA = TestCa.root("root");
     private static final TestCertificates CERTIFICATES =

@@ -13,11 +13,13 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Connections are limited on both sides. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class LimitsOnTheWireTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 

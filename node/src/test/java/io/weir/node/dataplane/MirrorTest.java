@@ -14,11 +14,13 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** {@code mirror} of a route. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class MirrorTest {
     private final List<String> logged = new CopyOnWriteArrayList<>();
 

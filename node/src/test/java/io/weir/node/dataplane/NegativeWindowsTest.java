@@ -15,11 +15,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Settings can make less of a window than was used of it already (RFC 9113 §6.9.2): it has to be made up for first. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class NegativeWindowsTest {
     private static final int FIRST = 40_000;
     private static final int ALL = 60_000;

@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that lacks memory, sockets or time rejects new work, finishes what has begun, and blames no backend. */
+@Tag("wire")
 final class NodeOverloadTest {
     private static final int MIB = 1 << 20;
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";

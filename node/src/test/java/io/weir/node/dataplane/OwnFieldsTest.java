@@ -10,6 +10,7 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fields that the gateway writes itself, where the document has the say about them: one arrives, the configured one. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class OwnFieldsTest {
     private static final String TRUSTING = ", trusted: [127.0.0.0/8]";
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every client's protocol with every backend's: the same requests have the same answers, and ends are ends. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class PairingsTest {
     private static final TestCa CA = TestCa.root("Backends");
     private static final TestCertificate GOOD =

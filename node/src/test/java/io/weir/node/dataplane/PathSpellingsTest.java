@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A rule for a path holds for what backends take for the same path, and for nothing else. */
 @ExtendWith(NoLeaks.class)
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("wire")
 final class PathSpellingsTest {
     private static final String ROUTES =
             """

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code paths.forward: as-sent} keeps the client's spelling, unless a backend could read it as another route's path. */
 @ExtendWith(NoLeaks.class)
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("wire")
 final class PathsAsSentTest {
     private static final String CONFIGURATION =
             """

@@ -11,10 +11,12 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Connections that carry one exchange after the other, on every transport. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class PersistenceTest {
     private final TestBackend backend = TestBackend.answering(request -> TestBackend.ok(request.target()));
 

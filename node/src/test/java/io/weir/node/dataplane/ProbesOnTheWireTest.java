@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The fields of {@code health.active}, from the configuration to the backend. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ProbesOnTheWireTest {
     private static final Probes.Result HEALTHY = new Probes.Result(true, "");
 

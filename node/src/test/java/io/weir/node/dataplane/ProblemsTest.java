@@ -13,6 +13,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the gateway answers itself: one type for each thing that can be wrong (docs/errors.md). */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ProblemsTest {
     private static final String ROUTES =
             """

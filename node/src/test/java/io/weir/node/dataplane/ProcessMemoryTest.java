@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with the memory that the launcher gives it, and clients that want more than that at once. */
+@Tag("process")
 final class ProcessMemoryTest {
     private static final int CLIENTS = 64;
     private static final String LARGE = "x".repeat(4 << 20);

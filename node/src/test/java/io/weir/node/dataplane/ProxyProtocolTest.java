@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whose connection it is, as said by the proxy before and to the backend behind. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ProxyProtocolTest {
     private static final String ACCEPT = "trusted: [127.0.0.0/8], proxy-protocol: accept";
     private static final String LINE = "PROXY TCP4 192.0.2.7 198.51.100.1 56324 443\r\n";

@@ -16,10 +16,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Requests and answers of every kind by chance, pipelined and cut anywhere: each answer belongs to its request. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class RandomTrafficTest {
     private static final int SEEDS = Scale.of(15, 250);
     private static final int REQUESTS = 30;

@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever bytes go through a WebSocket, cut wherever, come out as they were, in every pairing; and nothing is left behind. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class RandomTunnelsTest {
     private static final int ROUNDS = Scale.of(20, 400);
     /** Less than the windows that the clients here open. */

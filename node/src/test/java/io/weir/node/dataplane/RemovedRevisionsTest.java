@@ -13,11 +13,13 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.lang.ref.WeakReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a data plane keeps of revisions that are no longer live. */
+@Tag("wire")
 class RemovedRevisionsTest {
     private static String document(TestBackend backend, String name) {
         return """

@@ -12,6 +12,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attempts that fail, and what another endpoint makes of it. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class RetryOnTheWireTest {
     private static TestBackend resetting() {
         return TestBackend.playing(connection -> {

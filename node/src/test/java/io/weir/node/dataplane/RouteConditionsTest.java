@@ -11,11 +11,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Conditions beyond host and path, redirects by parts, and items of a split that have their own action. */
+@Tag("wire")
 class RouteConditionsTest {
     private static final String ROUTES =
             """

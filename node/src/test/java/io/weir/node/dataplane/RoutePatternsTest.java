@@ -11,11 +11,13 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Regular expressions, cookies and priorities in matches, and the paths that backends and redirects get. */
+@Tag("wire")
 class RoutePatternsTest {
     private static final String ROUTES =
             """

@@ -25,6 +25,7 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Header values from {@code env:} and {@code file:}. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 public final class SecretHeadersTest {
     private static final String SET = "{ set: { Authorization: { from: 'file:key', prefix: 'Bearer ' } } }";
 

@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A transfer whose reader stalls holds few buffers on every path, and runs to its end. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class SlowTransfersTest {
     private static final TestCa CA = TestCa.root("slow");
     private static final int TRANSFERS = 12;

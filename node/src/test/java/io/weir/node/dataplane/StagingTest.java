@@ -16,11 +16,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Listeners come and go with revisions. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class StagingTest {
     /** {@code name=port} each; answers the name of the document. */
     private static String document(String name, String... listeners) {

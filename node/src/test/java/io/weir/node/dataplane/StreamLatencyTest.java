@@ -9,9 +9,11 @@ import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("wire")
 class StreamLatencyTest {
     @ParameterizedTest
     @CsvSource({

@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Bodies of requests that are converted while they stream to a backend. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class StreamedRequestsTest {
     private static final String CHUNKED = "Transfer-Encoding: chunked\r\n\r\n";
     private static final String POLICIES =

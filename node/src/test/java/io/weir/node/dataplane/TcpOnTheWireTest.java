@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Connections that are passed on as bytes, with real sockets at both ends. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class TcpOnTheWireTest {
     /** Nobody listens there. */
     private static final String DEAD = "127.0.0.1:1";

@@ -26,10 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Whatever two sides send at once, in whatever pieces, and whoever ends first: each gets all of it, or a reset. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class TcpRandomTest {
     private static final int AT_ONCE = 8;
     private static final int ROUNDS = Scale.of(4, 80);

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** TLS that goes through, ends here, or begins here, on connections that are passed on as bytes. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class TcpTlsTest {
     private static final TestCa CA = TestCa.root("tcp");
 

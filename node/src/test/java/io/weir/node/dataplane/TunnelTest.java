@@ -24,12 +24,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of an open WebSocket: ends, resets, clocks, drains, and sides that take no more. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class TunnelTest {
     private static final String BLOCK = Frames.plain(Frames.BINARY, new byte[100_000]);
     private static final int BLOCKS = 600;

@@ -15,6 +15,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keep-alive, lenient heads, connection-bound authentication, and timeouts and retries of routes. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class UpstreamConnectionsTest {
     private static final String POST = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx";
 

@@ -7,12 +7,14 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A version with policies of its own is not to be had by naming an open one beside it. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class VersionNamedOnceTest {
     @ParameterizedTest(name = "{0}: {1} with {2} is answered {3}")
     @CsvSource(

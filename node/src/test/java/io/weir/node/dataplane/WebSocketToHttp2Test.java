@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** WebSockets to backends that have them on streams of HTTP/2 (RFC 8441). */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class WebSocketToHttp2Test {
     private static final int ENABLE_CONNECT_PROTOCOL = 8;
     private static final String OPEN = WebSocketTest.handshake() + "\r\n";

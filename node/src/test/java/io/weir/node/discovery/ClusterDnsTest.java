@@ -29,12 +29,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Cache;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
+@Tag("cluster")
 class ClusterDnsTest {
     @TempDir
     private Path folder;

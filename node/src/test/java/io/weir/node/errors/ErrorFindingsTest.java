@@ -48,9 +48,12 @@ class ErrorFindingsTest {
                 status == 404,
                 null,
                 null);
-        assertThat(ErrorFindings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of(), List.of()), NOW).stream()
-                        .map(Finding::text)
-                        .findAny())
+        assertThat(
+                        ErrorFindings.ofErrors(
+                                        new ErrorsReport(List.of(group), 1, List.of(), List.of(), List.of()), NOW)
+                                .stream()
+                                .map(Finding::text)
+                                .findAny())
                 .isEqualTo(Optional.ofNullable(expected));
     }
 }

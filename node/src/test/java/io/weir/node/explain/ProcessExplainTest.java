@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Explanations, replays, resets and registrations, compared with what two real nodes do. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessExplainTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DOCUMENT =

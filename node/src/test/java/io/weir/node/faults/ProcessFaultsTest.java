@@ -7,6 +7,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The promises include times, so the build runs these tests one at a time, after all others. */
 @Tag("faults")
+@Tag("process")
 class ProcessFaultsTest {
 
     @ParameterizedTest(name = "{0}")

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** For {@code ./weir test --faults}. Its name keeps it out of other builds. */
 @Tag("faults")
+@Tag("process")
 class RequestedRun {
 
     /** {@code weir.faults} has the name of a run, and for a schedule its seed and minutes. */

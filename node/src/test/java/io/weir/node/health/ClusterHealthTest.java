@@ -43,9 +43,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class ClusterHealthTest {
     private final Set<String> down = ConcurrentHashMap.newKeySet();
     private Optional<Health.Outliers> outliers = Optional.empty();

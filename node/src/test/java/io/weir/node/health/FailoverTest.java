@@ -23,10 +23,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The health monitor together with a data plane. */
+@Tag("cluster")
 final class FailoverTest {
     private final AtomicReference<String> primary = new AtomicReference<>("127.0.0.1");
 

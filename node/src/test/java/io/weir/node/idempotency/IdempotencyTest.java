@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The policy on the wire, judged by what the backend gets. */
 @SuppressWarnings("NullAway.Init")
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 class IdempotencyTest {
     private static final String DOCUMENT =
             """

@@ -35,8 +35,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 class TokenEndpointTest {
     private static final String ISSUER = "https://api.test/oauth";
     private static final String GRANT = "grant_type=client_credentials";

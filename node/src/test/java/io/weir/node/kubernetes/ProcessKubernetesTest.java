@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * They run in a network namespace, because EndpointSlices reject loopback addresses. The cases build on each other.
  */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessKubernetesTest {
     @Test
     void objectsBecomeRoutesOnAllNodes(@TempDir Path folder) throws Exception {

@@ -14,6 +14,7 @@ import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Costs from the bodies of responses, on a gateway with sockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 class BodyCostTest {
     private final AtomicLong taken = new AtomicLong();
 

@@ -26,10 +26,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bursts, combined keys, costs, shadow mode and quotas, with a client that changes nodes with each request. */
+@Tag("cluster")
 final class LimitPoliciesOverThreeNodesTest {
     @TempDir
     Path directory;

@@ -31,6 +31,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and lost. Clients exceed the limits on all nodes all the time, and the backend counts what is admitted.
  */
 @ExtendWith(ClusterSlot.Alone.class)
+@Tag("process")
 class ProcessPartitionTest {
 
     @Test

@@ -14,8 +14,10 @@ import java.util.concurrent.CompletionStage;
 public final class HttpFakes implements FakeNode.Feature {
     @Override
     public void addTo(FakeNode node) {
-node.provide(MaintenanceService.class, maintenance);
-node.provide(TrafficService.class, () -> CompletableFuture.completedFuture(new TrafficService.Traffic(List.of(), List.of())));
+        node.provide(MaintenanceService.class, maintenance);
+        node.provide(
+                TrafficService.class,
+                () -> CompletableFuture.completedFuture(new TrafficService.Traffic(List.of(), List.of())));
     }
 
     private final MaintenanceService maintenance = new MaintenanceService() {

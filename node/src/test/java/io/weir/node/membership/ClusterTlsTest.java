@@ -37,10 +37,12 @@ import javax.net.ssl.TrustManagerFactory;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traffic between nodes under mutual TLS, on real Artery connections. */
+@Tag("cluster")
 class ClusterTlsTest {
     private final List<Membership> started = new CopyOnWriteArrayList<>();
 

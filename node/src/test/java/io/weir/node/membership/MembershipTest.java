@@ -51,9 +51,11 @@ import org.apache.pekko.cluster.ddata.FlagKey;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.artery.RemoteInstrument;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class MembershipTest {
     private final List<Membership> started = new CopyOnWriteArrayList<>();
 

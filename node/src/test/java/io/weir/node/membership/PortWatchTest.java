@@ -11,8 +11,10 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 class PortWatchTest {
     private final InetSocketAddress address = new InetSocketAddress(
             InetAddress.getLoopbackAddress(), Ports.lasting(1).get(0));

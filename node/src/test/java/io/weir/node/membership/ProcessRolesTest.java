@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with the same settings, in a cluster that wants fewer core nodes. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessRolesTest {
     private static final int REQUESTS = 5;
     private static final String DOCUMENT =

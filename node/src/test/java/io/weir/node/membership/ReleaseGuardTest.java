@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ProcessUpdateTest} shows that a node does not start beside real nodes of release 0.3.0. */
+@Tag("cluster")
 class ReleaseGuardTest {
     private static final List<String> ROLES_OF_0_3_0 = List.of("quiet", "serves-edges");
     private static final List<String> ROLES_OF_0_4_0 = List.of("quiet", "serves-edges", "refreshes", "log");

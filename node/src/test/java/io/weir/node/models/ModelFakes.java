@@ -10,6 +10,7 @@ import java.time.InstantSource;
 public final class ModelFakes implements FakeServices {
     @Override
     public NodeServices addTo(NodeServices services) {
-        return services.with(BudgetCounters.class, new BudgetCounters(Spending.NONE)).with(ProviderPauses.class, new ProviderPauses(InstantSource.system()));
+        return services.with(BudgetCounters.class, new BudgetCounters(Spending.NONE))
+                .with(ProviderPauses.class, new ProviderPauses(InstantSource.system()));
     }
 }

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A plugin that was compiled against an earlier release links with these classes. */
+@Tag("wire")
 class PolicyApiCompatibilityTest {
     private static final Pattern API = Pattern.compile(
             "io\\.weir\\.(policy\\.api\\..*|protocol\\.http\\.(RequestHead|ParsedResponse|HeaderName|Method|Problem).*"

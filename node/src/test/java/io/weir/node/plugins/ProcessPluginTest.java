@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example plugin, built by Maven outside of the checkout, and one that misbehaves. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessPluginTest {
     private static final String DOCUMENT =
             """

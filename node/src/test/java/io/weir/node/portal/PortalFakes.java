@@ -15,12 +15,17 @@ import java.util.concurrent.CompletionStage;
 public final class PortalFakes implements FakeServices, FakeNode.Feature {
     @Override
     public NodeServices addTo(NodeServices services) {
-        return services.with(PortalServices.class, new PortalServices(new TestConsumers().store(List::of), new ClusterReports(NodeServices.NONE), InstantSource.system()));
+        return services.with(
+                PortalServices.class,
+                new PortalServices(
+                        new TestConsumers().store(List::of),
+                        new ClusterReports(NodeServices.NONE),
+                        InstantSource.system()));
     }
 
     @Override
     public void addTo(FakeNode node) {
-node.provide(EventReports.class, new NoEvents());
+        node.provide(EventReports.class, new NoEvents());
     }
 
     private static final class NoEvents implements EventReports {

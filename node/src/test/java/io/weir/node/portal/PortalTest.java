@@ -53,6 +53,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The portal on two gateways that share their consumers, with quotas in a real log. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("process")
 class PortalTest {
     private static final String DOCUMENT =
             """

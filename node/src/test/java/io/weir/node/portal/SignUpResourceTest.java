@@ -9,8 +9,10 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.FakeNode;
 import java.net.http.HttpRequest;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 class SignUpResourceTest {
     private static final String WAITING =
             """

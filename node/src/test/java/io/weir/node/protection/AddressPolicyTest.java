@@ -12,6 +12,7 @@ import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients at 127.0.0.1 that are trusted to say for whom they ask. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class AddressPolicyTest {
     @TempDir
     Path folder;

@@ -9,6 +9,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pages of other origins, as their browsers ask on their behalf. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CorsPolicyTest {
     private static final String APP = "https://app.example.com";
     private static final String LISTED = "{ origins: [\"" + APP + "\", \"https://*.shop.example.com\"] }";

@@ -8,6 +8,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What changes something, on a listener in plain text behind a proxy that says whether its clients came over TLS. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CsrfPolicyTest {
     private static String document(TestBackend backend, String csrf) {
         return Documents.to(backend)

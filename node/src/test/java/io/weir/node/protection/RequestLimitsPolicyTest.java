@@ -13,12 +13,14 @@ import io.weir.node.testkit.WireMessage;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class RequestLimitsPolicyTest {
     private static String document(TestBackend backend, String limits) {
         return Documents.to(backend)

@@ -9,6 +9,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A backend that says a few things itself, and some that nobody needs to know. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class SecurityHeadersPolicyTest {
     private static final String RESPONSE = WireMessage.lines(
             "HTTP/1.1 200 OK",

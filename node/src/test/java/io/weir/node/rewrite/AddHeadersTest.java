@@ -10,6 +10,7 @@ import io.weir.node.testkit.WireMessage;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Variables and maps in responses that no backend has made. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("wire")
 final class AddHeadersTest {
     private TestBackend backend;
     private TestGateway gateway;

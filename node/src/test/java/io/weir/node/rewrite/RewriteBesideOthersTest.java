@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Rewritten heads beside tokens, calls of gRPC and WebSockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class RewriteBesideOthersTest {
     @Test
     void claimsOfATokenLandAsValues() {

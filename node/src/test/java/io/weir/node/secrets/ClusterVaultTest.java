@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster is expensive: few tests, each a story. */
+@Tag("cluster")
 final class ClusterVaultTest {
     private static final RecordId SHOP = new RecordId("test", "shop");
     private static final RecordId OTHER = new RecordId("test", "other");

@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node: whatever clients show, right or wrong, is in no answer, log, metric or file of it, and goes to no backend. */
+@Tag("process")
 class ProcessSecretsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final TestKey SIGNER = TestKey.of("ES256", "k");

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sticky keys that responses issue. */
 @ExtendWith(NoLeaks.class)
+@Tag("cluster")
 final class IssuedSessionsTest {
     private static TestGateway gateway(SessionService sessions, String key, TestBackend... backends) {
         return gateway(sessions, Documents.to(backends).upstream("sticky: { key: \"" + key + "\" }"));

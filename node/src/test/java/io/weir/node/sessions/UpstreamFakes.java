@@ -46,10 +46,15 @@ public final class UpstreamFakes implements FakeServices, FakeNode.Feature {
 
     @Override
     public void addTo(FakeNode node) {
-node.provide(HealthService.class, node.provide(FakeHealth.class, new FakeHealth()));
-node.provide(SessionService.SessionQuery.class, (upstream, max) -> CompletableFuture.completedFuture(new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))));
-node.provide(RegistrationService.class, new NoRegistrations());
-node.provide(ClusterRollouts.class, new ClusterRollouts(node.logCalls, node, new RolloutCounters(upstream -> 0), InstantSource.system()));
+        node.provide(HealthService.class, node.provide(FakeHealth.class, new FakeHealth()));
+        node.provide(
+                SessionService.SessionQuery.class,
+                (upstream, max) -> CompletableFuture.completedFuture(
+                        new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))));
+        node.provide(RegistrationService.class, new NoRegistrations());
+        node.provide(
+                ClusterRollouts.class,
+                new ClusterRollouts(node.logCalls, node, new RolloutCounters(upstream -> 0), InstantSource.system()));
     }
 
     private static final class NoRegistrations implements RegistrationService {

@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The short form, or with {@code weir.soak} a number of minutes. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessSoakTest {
     private static final int SHORT_REVISIONS = 450;
     private static final int REVISIONS_PER_MINUTE = 340;

@@ -23,18 +23,27 @@ import java.util.concurrent.CompletionStage;
 public final class NodeFakes implements FakeNode.Feature {
     @Override
     public void addTo(FakeNode node) {
-node.provide(PurgeService.class, node.provide(FakePurges.class, new FakePurges()));
-node.provide(BackupService.class, node.provide(FakeBackups.class, new FakeBackups()));
-node.provide(BackupModule.Schedules.class, () -> new BackupsReport(List.of()));
-node.provide(ExplainService.class, new NoExplanations());
-node.provide(VerificationResource.Cluster.class, new VerificationResource.Cluster() {
-@Override
-public List<String> older() { return List.of(); }
+        node.provide(PurgeService.class, node.provide(FakePurges.class, new FakePurges()));
+        node.provide(BackupService.class, node.provide(FakeBackups.class, new FakeBackups()));
+        node.provide(BackupModule.Schedules.class, () -> new BackupsReport(List.of()));
+        node.provide(ExplainService.class, new NoExplanations());
+        node.provide(VerificationResource.Cluster.class, new VerificationResource.Cluster() {
+            @Override
+            public List<String> older() {
+                return List.of();
+            }
 
-@Override
-public CompletionStage<?> compare(String id) { return CompletableFuture.completedFuture(true); }
-});
-node.provide(StatusModule.Sources.class, new StatusModule.Sources(() -> CompletableFuture.completedFuture(Map.of()), () -> new NodeResources(0, 1, 3, 100, 2, 100, false), DiagnosticsTest.resource(node.logCalls, HostResolver.NONE)));
+            @Override
+            public CompletionStage<?> compare(String id) {
+                return CompletableFuture.completedFuture(true);
+            }
+        });
+        node.provide(
+                StatusModule.Sources.class,
+                new StatusModule.Sources(
+                        () -> CompletableFuture.completedFuture(Map.of()),
+                        () -> new NodeResources(0, 1, 3, 100, 2, 100, false),
+                        DiagnosticsTest.resource(node.logCalls, HostResolver.NONE)));
     }
 
     /** They are tested with real nodes, in ProcessExplainTest. */

@@ -27,12 +27,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged disks under real processes: a cluster repairs them, and a single node waits for {@code weir recover}. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessDamageTest {
     private static final int CONSUMERS = 2_000;
     private static final String DOCUMENT =

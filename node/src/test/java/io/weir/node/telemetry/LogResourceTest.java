@@ -30,12 +30,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with real traffic. The first writes an access log, the second does not. */
 @Timeout(60)
+@Tag("wire")
 class LogResourceTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
@@ -82,7 +84,13 @@ class LogResourceTest {
     @BeforeEach
     void start(@TempDir Path folder) {
         file = folder.resolve("access.log");
-        node.provide(RecentRequests.class, node.provide(Telemetry.class, Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.File(file), 1 << 20, 0))).recentRequests());
+        node.provide(
+                RecentRequests.class,
+                node.provide(
+                                Telemetry.class,
+                                Telemetry.start(
+                                        new NodeSettings.AccessLog(new NodeSettings.Target.File(file), 1 << 20, 0)))
+                        .recentRequests());
         String document = DOCUMENT.replace("BACKEND", backend.address());
         first = TestGateway.reporting(node.get(Telemetry.class), FakePorts.NOTHING_LEFT, document);
         second = TestGateway.reporting(other, FakePorts.NOTHING_LEFT, document);

@@ -58,10 +58,12 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** docs/metrics.md lists what is scraped, no more and no less. */
+@Tag("cluster")
 class MetricsDocumentTest {
     private static final Pattern ROW = Pattern.compile("^\\| `(weir_\\w+)` \\|", Pattern.MULTILINE);
     private static final Pattern TYPE = Pattern.compile("^# TYPE (\\w+) ", Pattern.MULTILINE);

@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** The files in {@code docker/}, with a real Prometheus that scrapes two nodes. The third one is down. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 final class ProcessPrometheusTest {
     private static final int RUNNING = 2;
     private static final Path DOCKER = Path.of("..", "docker");

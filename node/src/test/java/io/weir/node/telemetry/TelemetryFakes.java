@@ -11,9 +11,10 @@ import io.weir.node.testkit.TestErrors;
 public final class TelemetryFakes implements FakeNode.Feature {
     @Override
     public void addTo(FakeNode node) {
-Telemetry telemetry = node.provide(Telemetry.class, Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 1024, 0)));
-node.provide(RecentRequests.class, telemetry.recentRequests());
-node.provide(ClusterErrors.class, TestErrors.IDLE);
-node.provide(ClusterAlerts.class, TestErrors.NO_ALERTS);
+        Telemetry telemetry = node.provide(
+                Telemetry.class, Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 1024, 0)));
+        node.provide(RecentRequests.class, telemetry.recentRequests());
+        node.provide(ClusterErrors.class, TestErrors.IDLE);
+        node.provide(ClusterAlerts.class, TestErrors.NO_ALERTS);
     }
 }

@@ -74,6 +74,7 @@ public final class InProcessCluster implements AutoCloseable {
     private int started;
 
     private InProcessCluster(Path directory, Consumer<ActorSystem<Void>> beforeJoining) {
+        TestKind.CLUSTER.requireTag();
         this.directory = directory;
         this.beforeJoining = beforeJoining;
     }

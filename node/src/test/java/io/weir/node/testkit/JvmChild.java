@@ -36,6 +36,7 @@ public final class JvmChild implements AutoCloseable {
     static JvmChild start(List<String> wrapper, String role, Path log, List<String> arguments) {
         // The archive is made for a node's flags. A demo passes it on to its nodes.
         String archive = role.equals("node") ? TestHome.ARCHIVE_FLAG : "-Dweir.archive=" + TestHome.ARCHIVE_FLAG;
+        TestKind.PROCESS.requireTag();
         ProcessBuilder builder = TestHome.command(role, archive, arguments)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.command().addAll(0, wrapper);

@@ -3,6 +3,7 @@ package io.weir.node.testkit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -14,7 +15,12 @@ import java.util.stream.IntStream;
 public final class Ports {
     private static final int RANGE = 4_000;
     private static final int PID = (int) ProcessHandle.current().pid();
-    private static final int LOWEST = 12_000 + RANGE * (Integer.getInteger("weir.fork", PID) % 5);
+    /** Lies between the base ports and the single ports. The JVM listens there until it ends, which reserves the range. */
+    private static final int CLAIM = 2_500;
+
+    private static final ServerSocket CLAIMED = claimRange();
+    private static final int LOWEST = CLAIMED.getLocalPort() - CLAIM;
+
     /** Base ports come from the start of the range, single ports from its end. */
     private static final int SPAN = 1_400;
 
@@ -23,6 +29,18 @@ public final class Ports {
     private static int position = PID % SPAN;
 
     private Ports() {}
+
+    private static ServerSocket claimRange() {
+        List<IOException> taken = new ArrayList<>();
+        for (int lowest = 12_000; lowest < 32_000; lowest += RANGE) {
+            try {
+                return new ServerSocket(lowest + CLAIM, 1, InetAddress.getLoopbackAddress());
+            } catch (IOException e) {
+                taken.add(e);
+            }
+        }
+        throw new AssertionError("other test JVMs have all ranges of ports: " + taken);
+    }
 
     /** Different free ports. */
     public static List<Integer> lasting(int count) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -55,13 +56,14 @@ public record RulesPage(Path file) {
     }
 
     private static List<Path> sources() {
-        try (Stream<Path> files = Files.walk(Path.of("../policies"));
-                Stream<Path> own = Files.walk(Path.of("src/test"));
-                Stream<Path> protocols = Files.walk(Path.of("../protocols/src/test"))) {
-            return Stream.of(files, own, protocols)
-                    .flatMap(all -> all)
-                    .filter(file -> file.toString().endsWith("Test.java"))
-                    .toList();
+        try (Stream<Path> folders = Files.find(Repository.path(""), 4, (path, any) -> path.endsWith("src/test"))) {
+            List<Path> tests = new ArrayList<>();
+            for (Path folder : folders.toList()) {
+                try (Stream<Path> files = Files.walk(folder)) {
+                    files.filter(file -> file.toString().endsWith("Test.java")).forEach(tests::add);
+                }
+            }
+            return tests;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

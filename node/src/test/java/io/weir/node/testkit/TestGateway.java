@@ -136,6 +136,7 @@ public final class TestGateway implements AutoCloseable {
             HostResolver resolver,
             TrafficRecorder.@Nullable Factory recorders,
             Resources resources) {
+        TestKind.WIRE.requireTag();
         this.snapshots = snapshots;
         backendTls = new BackendTlsCompiler(tls, Runnable::run);
         compiler = new SnapshotCompiler(

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts nodes on the data directories that {@link StoredDataWriter} has made with each release. */
 @ExtendWith(ClusterSlot.class)
+@Tag("process")
 class ProcessStoredDataTest {
     private static final String USAGE = "/v1/usage?from=2026-06-10&to=2026-06-11&by=consumer&route=";
 

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the release that {@code -Dweir.release} names, and packs its data directories for {@link ProcessStoredDataTest}. It is not part
  * of the test suite, and needs the history of the repository. {@code docs/dev/releases.md} has the command.
  */
+@Tag("process")
 class StoredDataWriter {
     /** A line that names a release is left out for the earlier ones. */
     private static final String CONFIGURATION =

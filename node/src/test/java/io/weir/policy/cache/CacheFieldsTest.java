@@ -11,6 +11,7 @@ import io.weir.node.testkit.WireMessage;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What of a head is stored, what a confirmation changes about it, and what clients get of it (RFC 9111 §3.1, §3.2, §4.3.4, §5.1). */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheFieldsTest {
     private static CacheScripts scripts;
 

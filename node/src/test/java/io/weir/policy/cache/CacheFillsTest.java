@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Requests that wait for what another is fetching have it while it comes. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheFillsTest {
     private static final String REQUEST = "GET /a HTTP/1.1\r\nHost: example.com\r\n\r\n";
     private static final String HALF = "0123456789abcdef".repeat(16 * 1024); // 256 KiB

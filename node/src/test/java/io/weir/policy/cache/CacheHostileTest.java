@@ -12,6 +12,7 @@ import io.weir.policy.api.testkit.Await;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients and backends that would have others get what is not for them, over real sockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheHostileTest {
     private static String document(TestBackend backend, String cache) {
         return """

@@ -13,6 +13,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backends are told by the gateway who calls, and answer by it: nobody gets what is another's. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheIdentityTest {
     private static String document(TestBackend backend, String credential, String cache) {
         return """

@@ -6,6 +6,7 @@ import io.weir.node.testkit.CacheScripts;
 import io.weir.node.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What unsafe methods do to what is stored (RFC 9111 §4.4). */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheInvalidationTest {
     private static CacheScripts scripts;
 

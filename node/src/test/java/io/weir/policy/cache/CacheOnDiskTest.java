@@ -16,6 +16,7 @@ import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is on disk, over real sockets: after a restart, after it has left memory, after purges. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheOnDiskTest {
     @TempDir
     Path data;

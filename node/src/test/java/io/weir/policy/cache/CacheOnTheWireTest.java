@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** RFC 9111 over real sockets, against a backend that remembers what it was asked. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheOnTheWireTest {
     private static String document(TestBackend backend) {
         return """

@@ -6,6 +6,7 @@ import io.weir.node.testkit.CacheScripts;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.WireMessage;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a cache policy can say, over real sockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheOptionsTest {
     @ParameterizedTest(name = "[{0}] {1} then {2}: {3} requests; {4}")
     @CsvSource(

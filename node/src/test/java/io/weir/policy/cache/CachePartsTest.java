@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Parts and heads of what is stored, or will be (RFC 9110 §14, RFC 9111 §3.4, §4.3.5), over real sockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CachePartsTest {
     private static final String DATE = "Thu, 01 Jan 2015 00:00:00 GMT";
     private static final String BODY = body();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes whose caches know each other, over real sockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CachePeersTest {
     private static final String REQUEST = "GET /a HTTP/1.1\r\nHost: example.com\r\n\r\n";
 

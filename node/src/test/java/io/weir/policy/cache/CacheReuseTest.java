@@ -5,12 +5,14 @@ import io.weir.node.testkit.CacheScripts;
 import io.weir.node.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is given to whom of what is stored (RFC 9111 §4, §5.2.1), row by row; see {@link CacheRow}. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheReuseTest {
     private static CacheScripts scripts;
 

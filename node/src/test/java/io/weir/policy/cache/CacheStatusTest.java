@@ -7,6 +7,7 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.WireMessage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code Cache-Status} says of a second request (RFC 9211): either {@code hit} or {@code fwd}, and why. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheStatusTest {
     private static CacheScripts scripts;
 

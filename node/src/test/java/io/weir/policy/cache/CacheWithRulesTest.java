@@ -8,6 +8,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cache in front of rules that change requests and responses: what the rules read and say belongs to its key. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class CacheWithRulesTest {
     private static final String HEAD =
             """

@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random routes with random policies: whoever asks a gateway with a cache gets what one without gives, whoever asked before, whatever
  * the rules were then, through whatever version it was changed. {@code -Dweir.seed=N} repeats a run.
  */
+@Tag("wire")
 final class CachedAsUncachedTest {
     private static final int ROUNDS = Scale.of(20, 600);
     private static final int REQUESTS = 60;

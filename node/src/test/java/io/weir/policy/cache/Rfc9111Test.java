@@ -2,6 +2,7 @@ package io.weir.policy.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.RulesPage;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code policies/cache/docs/rfc9111.md} says which rule is held by which row of the tables of cache tests: all of them, and none that is not there. */
 final class Rfc9111Test {
-    private static final RulesPage PAGE = new RulesPage(Path.of("../policies/cache/docs/rfc9111.md"));
+    private static final RulesPage PAGE = new RulesPage(Repository.path("policies/cache/docs/rfc9111.md"));
     private static final Path TABLES = Path.of("src/test/java/io/weir/policy/cache");
     /** The last column of a row: a section, of this RFC where it does not say, and what is tested. */
     private static final Pattern RULE = Pattern.compile("(?:(RFC \\d+ )§|§)([\\d.]+) (\\S.*)");

@@ -13,6 +13,7 @@ import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests of GraphQL that a gateway lets pass, and those that it does not. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class GraphqlOnTheWireTest {
     private static final String LIMITS = "{ max-depth: 3, max-cost: 20, batch: 2 }";
     private static final String KNOWN =

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Queries that are made to cost the gateway, or to slip past it: each is answered at once, and none reaches the backend. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class HostileQueriesTest {
     private final TestBackend backend = TestBackend.saying("{}");
     private TestGateway gateway;

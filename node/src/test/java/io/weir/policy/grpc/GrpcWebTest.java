@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** gRPC-Web over HTTP/1.1 through a gateway to a backend of gRPC (grpc-java). */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class GrpcWebTest {
     private static final String BINARY = "application/grpc-web+proto";
     private static final String TEXT = "application/grpc-web-text+proto";

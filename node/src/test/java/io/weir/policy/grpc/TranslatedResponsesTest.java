@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a translated answer when one of the sides is slow, or goes away. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class TranslatedResponsesTest {
     private static final String WATCH = "/v1/shelves/1/books:watch";
     private static final String MESSAGE =

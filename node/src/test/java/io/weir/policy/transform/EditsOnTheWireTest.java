@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bodies that are patched, merged and projected, as backends and clients see them. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class EditsOnTheWireTest {
     private static final String DOCUMENT =
             """

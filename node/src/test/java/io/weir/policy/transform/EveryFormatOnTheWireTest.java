@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each format over real sockets, whole and in odd pieces, against a backend of JSON that answers what it was sent. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class EveryFormatOnTheWireTest {
     private static final String ALL = "application/xml, application/yaml, application/cbor, application/msgpack,"
             + " application/x-ndjson, application/x-www-form-urlencoded";

@@ -12,6 +12,7 @@ import io.weir.node.testkit.WireMessage;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients of XML and a backend of JSON, through a gateway. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class FormatsOnTheWireTest {
     private static TestBackend backend;
     private static TestGateway gateway;

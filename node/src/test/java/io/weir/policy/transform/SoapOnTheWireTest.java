@@ -9,6 +9,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** One operation between SOAP and JSON, both ways, over real sockets. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class SoapOnTheWireTest {
     private static final String NS_1_1 = "http://schemas.xmlsoap.org/soap/envelope/";
     private static final String NS_1_2 = "http://www.w3.org/2003/05/soap-envelope";

@@ -6,9 +6,11 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bodies from and for Windows programs, and merges into lists, on the wire. */
+@Tag("wire")
 final class SpreadsheetsAndListsTest {
     private static final String JSON = "application/json";
     private static final String MARK = "\357\273\277";

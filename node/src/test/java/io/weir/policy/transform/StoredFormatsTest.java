@@ -8,11 +8,13 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Formats behind a cache: it stores what clients get, each format for itself, and a hit is not converted again. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class StoredFormatsTest {
     private static WireMessage get(WireClient client, String fields) {
         return client.get("/", fields);

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bodies that a gateway lets pass, and those that it does not. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class ValidatePolicyTest {
     private static final String ORDER =
             "{ schema: { type: object, required: [id], properties: { id: { type: integer } } }, max-body: 200KiB }";
@@ -164,9 +166,8 @@ final class ValidatePolicyTest {
         Executor busy = work -> {
             throw new RejectedExecutionException("there is enough to do");
         };
-        try (TestGateway gateway = TestGateway.start(
-                        ports -> FakePorts.with(ports, ports.secrets(), busy),
-                        document(ORDER));
+        try (TestGateway gateway =
+                        TestGateway.start(ports -> FakePorts.with(ports, ports.secrets(), busy), document(ORDER));
                 WireClient wire = gateway.client()) {
             WireMessage large = wire.send(post(
                             "Content-Type: application/json\r\n",

@@ -12,11 +12,13 @@ import io.weir.node.testkit.WireMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code format} asks for, where a policy takes it for a rule. */
+@Tag("wire")
 final class ValueFormatTest {
     private static ObjectNode json(String text) {
         return (ObjectNode) Objects.requireNonNull(

@@ -17,8 +17,7 @@ public final class MediaVersions {
 
     private static String one(String type, String from, String to) {
         int semicolon = type.indexOf(';');
-        StringBuilder out =
-                new StringBuilder(subtype(semicolon < 0 ? type : type.substring(0, semicolon), from, to));
+        StringBuilder out = new StringBuilder(subtype(semicolon < 0 ? type : type.substring(0, semicolon), from, to));
         if (semicolon >= 0) {
             for (String parameter : type.substring(semicolon + 1).split(";", -1)) {
                 out.append(';').append(parameter(parameter, from, to));
@@ -29,8 +28,7 @@ public final class MediaVersions {
 
     private static String subtype(String essence, String from, String to) {
         int slash = essence.indexOf('/');
-        if (slash < 0
-                || !essence.substring(slash + 1).toLowerCase(Locale.ROOT).startsWith("vnd.")) {
+        if (slash < 0 || !essence.substring(slash + 1).toLowerCase(Locale.ROOT).startsWith("vnd.")) {
             return essence;
         }
         int plus = essence.indexOf('+', slash);

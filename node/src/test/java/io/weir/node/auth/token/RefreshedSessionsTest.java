@@ -30,11 +30,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an issuer says of people who are logged in is never older than the policy wants. */
+@Tag("wire")
 class RefreshedSessionsTest {
     private final TestIssuer issuer = TestIssuer.start();
     private final TestBackend backend = TestBackend.saying("page");

@@ -23,12 +23,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What servers may do that they should not: every way ends in one short line that says what is wrong. */
+@Tag("wire")
 final class AcmeClientTest {
     private final ScriptedServer server = new ScriptedServer();
 

@@ -29,10 +29,12 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Leave;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against a real ACME server, over real sockets. */
+@Tag("process")
 final class AcmeOrdersTest {
     private static final String PROBE = "/.well-known/acme-challenge/of-nobody";
 

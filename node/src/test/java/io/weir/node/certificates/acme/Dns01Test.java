@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.xbill.DNS.Type;
 /** Wildcards from Pebble, which looks for the records in a Knot DNS server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
+@Tag("process")
 class Dns01Test {
     private static final String SECRET =
             Base64.getEncoder().encodeToString("a key of thirty-two bytes, or so".getBytes(StandardCharsets.US_ASCII));

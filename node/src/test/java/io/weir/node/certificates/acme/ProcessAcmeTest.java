@@ -14,10 +14,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node and a real ACME server: what was ordered is there again after the node was killed. */
+@Tag("process")
 class ProcessAcmeTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PLAIN =

@@ -3,9 +3,9 @@ package io.weir.node.dataplane.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
+import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -18,7 +18,7 @@ final class ReasonPhrasesTest {
     @Test
     void everyStatusThatErrorsAreDocumentedWithHasAPhrase() throws IOException {
         Set<Integer> statuses = new TreeSet<>();
-        Matcher row = STATUSES.matcher(Files.readString(Path.of("../docs/errors.md")));
+        Matcher row = STATUSES.matcher(Files.readString(Repository.path("docs/errors.md")));
         while (row.find()) {
             for (String status : row.group(1).split(",", -1)) {
                 statuses.add(Integer.parseInt(status.strip()));

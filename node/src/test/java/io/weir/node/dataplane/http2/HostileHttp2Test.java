@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clients that keep to the letter of HTTP/2 and mean harm: each is sent away, and a canary goes on undisturbed. */
+@Tag("wire")
 class HostileHttp2Test {
     private static final byte[] NOTHING = {};
     private static CountDownLatch stopped;

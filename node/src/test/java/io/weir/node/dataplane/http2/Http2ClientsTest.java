@@ -19,9 +19,11 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests over HTTP/2, as clients send them that do nothing wrong. */
+@Tag("wire")
 class Http2ClientsTest {
     static final String H2C = "protocols: [http/1.1, h2c]";
 

@@ -18,11 +18,13 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Policies know nothing of wires: some of each kind, over HTTP/2. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 class Http2PoliciesTest {
     private static TestGateway gateway(TestBackend backend, String policy, String more) {
         return TestGateway.start(Documents.to(backend)

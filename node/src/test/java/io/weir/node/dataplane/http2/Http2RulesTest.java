@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What RFC 9113 forbids clients, each with the error that it is answered with, and what it makes the gateway bear; with a
  * canary that goes on. Whether it is all of it can be seen in {@code docs/dev/rfc9113.md}.
  */
+@Tag("wire")
 class Http2RulesTest {
     private static TestBackend backend;
     private static TestGateway gateway;

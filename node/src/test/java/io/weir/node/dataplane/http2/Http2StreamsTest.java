@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of bodies, trailers, interim answers, resets and ends between streams of clients and HTTP/1.1 backends. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 class Http2StreamsTest {
     private static final String H2C = "protocols: [http/1.1, h2c]";
 

@@ -14,11 +14,13 @@ import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Seeds;
 import java.io.UncheckedIOException;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Frames in any order, good and bad: whatever becomes of their connection, nothing is left over and nobody else notices. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 class RandomFramesTest {
     private static final int CONNECTIONS = 150;
     private static final int MAX_FRAMES = 60;

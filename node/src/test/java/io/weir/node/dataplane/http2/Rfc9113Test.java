@@ -2,23 +2,25 @@ package io.weir.node.dataplane.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.RulesPage;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code docs/dev/rfc9113.md} says which rule is tested by which row, all of them, and by none that is not there. */
+@Tag("wire")
 final class Rfc9113Test {
-    private static final RulesPage PAGE = new RulesPage(Path.of("../docs/dev/rfc9113.md"));
+    private static final RulesPage PAGE = new RulesPage(Repository.path("docs/dev/rfc9113.md"));
 
     private static Set<String> rows(int column) throws IOException {
         return PAGE.rules().stream()

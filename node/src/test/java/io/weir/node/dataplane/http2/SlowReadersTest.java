@@ -11,9 +11,11 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.policy.api.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What many streams cost whose clients do not read. */
+@Tag("wire")
 class SlowReadersTest {
     private static final int CONNECTIONS = 2;
     private static final int STREAMS = 60;

@@ -20,6 +20,7 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** WebSockets on streams of HTTP/2 (RFC 8441), to backends of HTTP/1.1. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class WebSocketOverHttp2Test {
     private static final int ENABLE_CONNECT_PROTOCOL = 8;
     private static final String[] CONNECT = {

@@ -9,11 +9,13 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import java.io.OutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Honest clients that say often what they have read. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 class WindowUpdatesTest {
     private static final int ROUNDS = 1_000;
     private static final int PART = 50_000;

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gateway in a class loader that lacks the native library of QUIC. */
+@Tag("wire")
 class Http3LibraryTest {
     @Test
     void loadsNothingUnlessConfiguredAndServesTcpWithoutTheLibrary() throws Exception {

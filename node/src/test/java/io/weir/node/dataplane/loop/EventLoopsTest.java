@@ -10,8 +10,10 @@ import io.weir.node.support.EssentialThreads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 final class EventLoopsTest {
     @Test
     void anErrorThatEndsALoopEndsTheProcess() throws IOException, InterruptedException {

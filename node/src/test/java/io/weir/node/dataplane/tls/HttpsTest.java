@@ -22,12 +22,14 @@ import io.weir.policy.api.testkit.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Requests over TLS, and what comes to a TLS port instead of them. */
+@Tag("wire")
 class HttpsTest {
     private static final TestCa CA = TestCa.root("root");
     private static final TestCertificate CERTIFICATE = CA.leaf("example.com")

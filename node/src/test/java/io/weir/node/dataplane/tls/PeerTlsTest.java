@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The way between the caches of nodes under mutual TLS. */
+@Tag("wire")
 class PeerTlsTest {
     @TempDir
     private Path directory;

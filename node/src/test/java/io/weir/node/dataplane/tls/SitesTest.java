@@ -22,6 +22,7 @@ import java.util.Set;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sites and passthrough on an HTTPS listener, and certificates that are accepted by other rules than their host. */
 @ExtendWith(NoLeaks.class)
+@Tag("wire")
 final class SitesTest {
     private static final TestCa CA = TestCa.root("sites");
     private static final String CONFIGURATION =

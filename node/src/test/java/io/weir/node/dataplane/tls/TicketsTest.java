@@ -19,11 +19,13 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions that are resumed by tickets whose keys several nodes have. */
+@Tag("wire")
 class TicketsTest {
     private static final TestCa CA = TestCa.root("root");
     private static final TestCertificate CERTIFICATE = CA.leaf("example.com").issue();

@@ -26,9 +26,11 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gateway on a version of Netty that lacks a member. */
+@Tag("wire")
 class ChangedNettyTest {
     private static final String TESTED = "; Weir was tested with Netty " + Library.NETTY.testedVersion();
 

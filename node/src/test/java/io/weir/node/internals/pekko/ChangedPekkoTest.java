@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.cluster.sbr.DowningStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node on a version of Pekko that lacks a member. */
+@Tag("cluster")
 class ChangedPekkoTest {
     /** The second is first called when another node fails. */
     @ParameterizedTest

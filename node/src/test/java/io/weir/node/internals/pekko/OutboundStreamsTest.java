@@ -23,8 +23,10 @@ import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("wire")
 class OutboundStreamsTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

@@ -24,11 +24,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** However a path is spelled and whatever the backend makes of it: who gets a resource is in the groups of its rule. */
+@Tag("wire")
 final class PathSpellingsRandomTest {
     private static final long SEED = Long.getLong("weir.seed", 1);
     private static final int ROUNDS = Scale.of(200, 10_000);
