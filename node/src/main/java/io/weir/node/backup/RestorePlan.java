@@ -3,7 +3,7 @@ package io.weir.node.backup;
 import io.weir.node.admin.AdminTokens;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.configuration.LoggedRevision;
-import io.weir.node.events.Outbox;
+import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Change;
 import io.weir.node.log.Housekeeping;
 import io.weir.node.quotas.QuotaRows;
@@ -36,7 +36,6 @@ final class RestorePlan {
             "provider-pauses",
             "purges",
             "registrations",
-            Outbox.SIGNAL,
             ScheduledBackups.SET,
             ScheduledBackups.RESTORES,
             QuotaRows.GRANTS);
@@ -75,7 +74,7 @@ final class RestorePlan {
 
     /** The tokens of nodes belong to their files, and so to one cluster. Counted sheets of release 0.3.0 are in the tables. */
     static boolean isSaved(String set, String id) {
-        return !TRANSIENT.contains(set)
+        return !isTransient(set)
                 && !Housekeeping.SETS.contains(set)
                 && !set.startsWith(Change.UNFOLLOWED + "counted-")
                 && !(set.equals(TOKENS) && id.startsWith(AdminTokens.NODE_ID));
@@ -149,5 +148,9 @@ final class RestorePlan {
         Set<String> keys = new TreeSet<>(one.keySet());
         keys.addAll(other.keySet());
         return keys;
+    }
+
+    private static boolean isTransient(String set) {
+        return TRANSIENT.contains(set) || BackupRules.all().anyMatch(rules -> rules.isTransient(set));
     }
 }

@@ -2,8 +2,7 @@ package io.weir.node.backup;
 
 import io.weir.node.audit.AuditRows;
 import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.events.Outbox;
-import io.weir.node.events.SavedEvents;
+import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Change;
 import io.weir.node.log.FixedState;
 import io.weir.node.log.Row;
@@ -39,9 +38,11 @@ record SavedState(FixedState fixed, int format, Map<String, Map<String, String>>
     /** The table of consumers is always among them, so that a restore deletes those that came later. */
     private static List<String> tables(FixedState fixed, int format) {
         return Stream.concat(Stream.of(StoredConsumers.TABLE), fixed.tableNames().stream())
-                .filter(name -> name.startsWith(Outbox.PREFIX)
-                        ? format > BackupLine.FIRST_FORMAT && SavedEvents.isTable(name)
-                        : !name.equals(AuditRows.TABLE))
+                .filter(name -> !name.equals(AuditRows.TABLE)
+                        && BackupRules.of(name, BackupRules.Handling.LEFT_OUT).isEmpty())
+                // Release 0.4.0 could not restore these.
+                .filter(name -> format > BackupLine.FIRST_FORMAT
+                        || BackupRules.of(name, BackupRules.Handling.ADDED).isEmpty())
                 .distinct()
                 .toList();
     }

@@ -3,7 +3,7 @@ package io.weir.node.backup;
 import io.weir.node.admin.AdminException;
 import io.weir.node.audit.AuditRows;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.events.SavedEvents;
+import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
@@ -41,7 +41,7 @@ final class TableBackup {
                     .thenApply(done -> RestoreReport.Rows.NONE);
         }
         if (PolicyTables.isTable(page.table())
-                || SavedEvents.isTable(page.table())
+                || BackupRules.of(page.table(), BackupRules.Handling.ADDED).isPresent()
                 || page.table().equals(AuditRows.TABLE)) {
             List<Command> commands = dryRun ? List.of() : additions(page.table(), Row.unpack(page.packed()));
             return CompletableFuture.allOf(commands.stream()
@@ -53,8 +53,9 @@ final class TableBackup {
     }
 
     private static List<Command> additions(String table, List<Row> rows) {
-        if (SavedEvents.isTable(table)) {
-            return SavedEvents.restore(table, rows, System.currentTimeMillis()).stream()
+        Optional<BackupRules> ofModule = BackupRules.of(table, BackupRules.Handling.ADDED);
+        if (ofModule.isPresent()) {
+            return ofModule.get().restore(table, rows, System.currentTimeMillis()).stream()
                     .toList();
         }
         return table.equals(AuditRows.TABLE)

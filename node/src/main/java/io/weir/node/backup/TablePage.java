@@ -2,8 +2,7 @@ package io.weir.node.backup;
 
 import io.weir.node.audit.AuditRows;
 import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.events.ConsumerWatch;
-import io.weir.node.events.SavedEvents;
+import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -38,7 +38,8 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
 
     /** Values of policies and events have several KiB, and rows of consumers are larger than those of counts. */
     static int size(String table) {
-        if (table.equals(ExpiringValues.TABLE) || SavedEvents.isTable(table)) {
+        if (table.equals(ExpiringValues.TABLE)
+                || BackupRules.of(table, BackupRules.Handling.ADDED).isPresent()) {
             return 200;
         }
         return table.startsWith(Change.UNFOLLOWED) ? 10_000 : 2_000;
@@ -51,13 +52,15 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
     }
 
     boolean intact() {
+        Optional<BackupRules> added = BackupRules.of(table, BackupRules.Handling.ADDED);
         try {
             return (table.equals(StoredConsumers.TABLE)
                             || QuotaRows.isTable(table)
                             || DailyUsage.isTable(table)
-                            || table.equals(ConsumerWatch.EXPIRIES)
+                            || BackupRules.of(table, BackupRules.Handling.REPLACED)
+                                    .isPresent()
                             || table.equals(AuditRows.TABLE)
-                            || SavedEvents.isTable(table)
+                            || added.isPresent()
                             || PolicyTables.isTable(table))
                     && Rows.isName(table)
                     && Row.unpack(packed).stream()
@@ -65,7 +68,8 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
                                     && row.key().length <= Row.MAX_KEY_BYTES
                                     && Arrays.compareUnsigned(from, row.key()) <= 0
                                     && isBeforeEnd(row.key())
-                                    && SavedEvents.isIntact(table, row)
+                                    && added.map(rules -> rules.isIntact(table, row))
+                                            .orElse(true)
                                     && PolicyTables.isIntact(table, row));
         } catch (IllegalArgumentException e) {
             return false;

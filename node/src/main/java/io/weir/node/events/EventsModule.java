@@ -4,6 +4,7 @@ import io.weir.node.configuration.ConfigControl;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.BackupRules;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.state.HttpCalls;
@@ -12,6 +13,7 @@ import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 
 /** Events of consumers, quotas and budgets, and their webhooks. */
 public final class EventsModule implements NodeModule {
@@ -46,6 +48,11 @@ public final class EventsModule implements NodeModule {
         EventReports events = admin.get(EventReports.class);
         admin.add(new EventResource(events));
         admin.status().add("webhooks", () -> events.webhooks().thenApply(EventsModule::ofWebhooks));
+    }
+
+    @Override
+    public Optional<BackupRules> backupRules() {
+        return Optional.of(new SavedEvents());
     }
 
     private static List<Finding> ofWebhooks(EventsReport.Webhooks report) {

@@ -27,12 +27,12 @@ import java.util.stream.Stream;
  */
 public final class Outbox {
     /** Part of the stored format. {@link SavedEvents} names the tables with this start that are in a backup. */
-    public static final String PREFIX = Change.UNFOLLOWED + "event-";
+    static final String PREFIX = Change.UNFOLLOWED + "event-";
 
     static final String TABLE = PREFIX + "outbox";
 
     /** Its one entry changes with each command that gives the feed work. */
-    public static final String SIGNAL = "events";
+    static final String SIGNAL = "events";
 
     private static final List<String> CHANGES = Webhook.TYPES.stream()
             .filter(type -> type.matches("(consumer|key)\\..*"))

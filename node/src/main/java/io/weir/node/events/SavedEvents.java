@@ -1,5 +1,6 @@
 package io.weir.node.events;
 
+import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -11,18 +12,27 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** The events in a backup: those of the list, and those that wait for it or for a receiver. A restore only adds them. */
-public final class SavedEvents {
-    private SavedEvents() {}
-
-    public static boolean isTable(String table) {
-        return table.equals(Outbox.TABLE) || table.equals(EventFeed.TABLE) || table.startsWith(Delivery.TABLES);
+final class SavedEvents implements BackupRules {
+    @Override
+    public Optional<Handling> handling(String table) {
+        if (table.equals(Outbox.TABLE) || table.equals(EventFeed.TABLE) || table.startsWith(Delivery.TABLES)) {
+            return Optional.of(Handling.ADDED);
+        }
+        if (table.startsWith(Outbox.PREFIX)) {
+            return Optional.of(Handling.LEFT_OUT);
+        }
+        return table.equals(ConsumerWatch.EXPIRIES) ? Optional.of(Handling.REPLACED) : Optional.empty();
     }
 
-    /** True for rows of other tables. */
-    public static boolean isIntact(String table, Row row) {
+    @Override
+    public boolean isTransient(String set) {
+        return set.equals(Outbox.SIGNAL);
+    }
+
+    @Override
+    public boolean isIntact(String table, Row row) {
         try {
-            return !isTable(table)
-                    || table.equals(EventFeed.TABLE) && !EventFeed.isEvent(row)
+            return table.equals(EventFeed.TABLE) && !EventFeed.isEvent(row)
                     || (table.startsWith(Delivery.TABLES) ? Delivery.of(row).event() : Event.parse(row.value()))
                             .has("id");
         } catch (BufferUnderflowException | UncheckedIOException | ClassCastException e) {
@@ -30,8 +40,9 @@ public final class SavedEvents {
         }
     }
 
-    /** Empty if all have expired. */
-    public static Optional<Command> restore(String table, List<Row> saved, long nowMillis) {
+    /** Leaves out those that have expired. */
+    @Override
+    public Optional<Command> restore(String table, List<Row> saved, long nowMillis) {
         List<Row> rows = saved;
         if (table.equals(EventFeed.TABLE)) {
             rows = saved.stream()

@@ -4,6 +4,7 @@ import io.weir.node.state.CoreModule;
 import io.weir.policy.api.PolicyModule;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The one interface of a built-in feature. Its policies and filters are those of a {@link CoreModule}. A node calls each method on all
@@ -29,6 +30,11 @@ public interface NodeModule extends CoreModule {
 
     /** Adds admin resources, findings for {@code weir status}, and checks of changes. Only reads services, so that tests can fake them. */
     default void addAdmin(AdminParts admin) {}
+
+    /** Without them, a backup has all sets of the module, and its tables cannot be restored. */
+    default Optional<BackupRules> backupRules() {
+        return Optional.empty();
+    }
 
     /** The node stops, and is about to close its listeners. */
     default void beforeDrain(NodeContext node) {}

@@ -1,0 +1,40 @@
+package io.weir.node.feature;
+
+import io.weir.node.log.Command;
+import io.weir.node.log.Row;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** How backups treat the tables and sets that a module keeps in the log. Pure, since a backup is verified without a cluster. */
+public interface BackupRules {
+    enum Handling {
+        /** A restore makes the table that of the backup. */
+        REPLACED,
+        /** A restore only adds rows, by {@link #restore}. They may have several KiB. */
+        ADDED,
+        LEFT_OUT
+    }
+
+    static Stream<BackupRules> all() {
+        return NodeModule.all().stream().flatMap(module -> module.backupRules().stream());
+    }
+
+    /** Those of the module that has the table, if they handle it in this way. */
+    static Optional<BackupRules> of(String table, Handling handling) {
+        return all().filter(rules -> rules.handling(table).equals(Optional.of(handling)))
+                .findFirst();
+    }
+
+    /** Empty for the tables of other modules. */
+    Optional<Handling> handling(String table);
+
+    /** For a table that is {@link Handling#ADDED}. */
+    boolean isIntact(String table, Row row);
+
+    /** For a table that is {@link Handling#ADDED}. Empty if there is nothing to add. */
+    Optional<Command> restore(String table, List<Row> saved, long nowMillis);
+
+    /** Whether a backup leaves this set out. */
+    boolean isTransient(String set);
+}
