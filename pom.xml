@@ -12,7 +12,8 @@
     <module>protocols</module>
     <module>cluster-config</module>
     <module>policy-api</module>
-    <module>policies</module>
+    <module>core</module>
+    <module>features</module>
     <module>cli</module>
     <module>kubernetes</module>
     <module>importers</module>
@@ -54,6 +55,7 @@
     <weir.test.jit>1</weir.test.jit>
     <weir.test.timeout>10m</weir.test.timeout>
     <weir.specs.phase>process-test-resources</weir.specs.phase>
+    <weir.faults.phase>test</weir.faults.phase>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- LMDB and the io_uring/epoll transports reach into java.nio; the launcher passes the same flags. -->
     <weir.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</weir.jvm.opens>
@@ -298,6 +300,22 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Writes no classes or resources, so that ./weir test can run Maven twice at once. -->
+      <id>compiled</id>
+      <properties><weir.specs.phase>none</weir.specs.phase></properties>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-resources-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skipMain>true</skipMain><skip>true</skip></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The module node overrides it. -->
+      <id>only-node</id>
+      <properties><skipTests>true</skipTests></properties>
     </profile>
   </profiles>
 </project>

@@ -4,114 +4,45 @@
   <parent><groupId>io.weir</groupId><artifactId>weir</artifactId><version>0.5.0</version></parent>
   <artifactId>weir-node</artifactId>
   <name>Weir node</name>
-  <description>A whole gateway: data plane, control plane, admin</description>
+  <description>Puts the core and the features together, and has the commands that need all of them</description>
   <properties>
-    <!-- Test JVMs. More than there are cores, because tests of clusters mostly wait. -->
-    <forkCount>3</forkCount>
+    <!-- Test JVMs. ./weir test runs a third one for the other modules, because tests of clusters mostly wait. -->
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-protocols</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-cluster-config</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-api</artifactId><version>${project.version}</version></dependency>
-    <!-- In the distribution and in tests; the sources of the node cannot import them. -->
-    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-cache</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-graphql</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-grpc</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-request-id</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-transform</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-validate</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-importers</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-core-proxy</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-auth</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-certificates</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-http</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-limits</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-telemetry</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-upstreams</artifactId><version>${project.version}</version></dependency>
+    <!-- In the distribution and in tests; the sources of the node cannot import them. -->
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-cache</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-graphql</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-grpc</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-models</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-portal</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-request-id</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-transform</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-validate</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-kubernetes</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-serialization-jackson_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management_${scala.binary}</artifactId><version>${pekko-management.version}</version></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-http_${scala.binary}</artifactId><version>${pekko-management.version}</version></dependency>
-    <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
-    <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-classes-quic</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http3</artifactId>
-      <!-- It brings the library for five platforms. -->
-      <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-io_uring</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-io_uring</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <dependency><groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
-    <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-aws</artifactId></dependency>
-    <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId></dependency>
-    <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId></dependency>
-    <dependency><groupId>com.github.davidmoten</groupId><artifactId>subethasmtp</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
-    <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId></dependency>
-    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-x86_64</artifactId></dependency>
-    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-aarch64</artifactId></dependency>
-    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-osx-aarch64</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>io.kamon</groupId><artifactId>kamon-core_${scala.binary}</artifactId><version>${kamon.version}</version></dependency>
-    <dependency><groupId>io.kamon</groupId><artifactId>kamon-prometheus_${scala.binary}</artifactId><version>${kamon.version}</version>
-      <!-- Only its scrape text is used; the remote-write client is not. -->
-      <exclusions><exclusion><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>com.datadoghq</groupId><artifactId>sketches-java</artifactId></dependency>
-    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></dependency>
-    <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></dependency>
-    <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
 
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>io.envoyproxy.controlplane</groupId><artifactId>api</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.envoyproxy.controlplane</groupId><artifactId>api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.scalatest</groupId><artifactId>scalatest_${scala.binary}</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>co.helmethair</groupId><artifactId>scalatest-junit-runner</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>net.alchim31.maven</groupId>
-        <artifactId>scala-maven-plugin</artifactId>
-        <executions>
-          <execution><id>specs</id><goals><goal>testCompile</goal></goals><phase>${weir.specs.phase}</phase></execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
@@ -119,6 +50,7 @@
           <!-- The promises of a cluster include times, so it gets the machine for itself. -->
           <execution>
             <id>faults</id>
+            <phase>${weir.faults.phase}</phase>
             <goals><goal>test</goal></goals>
             <configuration>
               <groups>faults</groups>
@@ -164,14 +96,32 @@
     </plugins>
   </build>
   <profiles>
+    <profile><id>only-node</id><properties><skipTests>false</skipTests></properties></profile>
     <profile>
       <!-- A build that compiles no tests has no test jars. -->
       <id>test-helpers</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.weir</groupId><artifactId>weir-policy-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.weir</groupId><artifactId>weir-policy-grpc</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.weir</groupId><artifactId>weir-policy-validate</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-core-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-core-proxy</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-core-log</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-core-cluster</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-core-control</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-auth</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-limits</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-http</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-upstreams</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-certificates</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-telemetry</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-models</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-portal</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-cache</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-graphql</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-grpc</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-request-id</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-transform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-validate</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
     <profile>

@@ -7,8 +7,9 @@
   <description>Values that cross a border: HTTP, node to node, admin</description>
   <dependencies>
     <!-- Wire messages carry the address to answer to. -->
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId></dependency>
+    <!-- For the messages between nodes. The modules that send none do without Pekko. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary}</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
 </project>

@@ -2,13 +2,13 @@
 # `./weir test --fuzz`. The launcher sources this file, which uses its functions and variables. See docs/dev/fuzzing.md.
 
 # Name, module and class of each target.
-fuzz_targets='http1 node io.weir.node.dataplane.http1.Http1FuzzTest
+fuzz_targets='http1 core/proxy io.weir.node.dataplane.http1.Http1FuzzTest
 path node io.weir.node.routing.decide.PathFuzzTest
-proxy node io.weir.node.dataplane.decide.ProxyHeaderFuzzTest
-client-hello node io.weir.node.dataplane.decide.ClientHelloFuzzTest
-qpack node io.weir.node.dataplane.http3.QpackFuzzTest
+proxy core/proxy io.weir.node.dataplane.decide.ProxyHeaderFuzzTest
+client-hello core/proxy io.weir.node.dataplane.decide.ClientHelloFuzzTest
+qpack core/proxy io.weir.node.dataplane.http3.QpackFuzzTest
 messages node io.weir.node.limits.MessagesFuzzTest
-body policies/transform io.weir.policy.transform.format.BodyFuzzTest'
+body features/transform io.weir.policy.transform.format.BodyFuzzTest'
 
 fuzz_max_corpus_bytes=100000
 

@@ -1,19 +1,18 @@
 # shellcheck shell=sh
 # `./weir test`. The launcher sources this file, which uses its functions and variables.
 
-# unit_tests FIND-ARGUMENT...: the test classes there that start no gateway, cluster or process.
-unit_tests() {
-    find "$@" -name '*Test.java' -exec grep -LE \
-        'TestGateway|CacheCircle|NoLeaks|Process(Cluster|Builder)|JvmChild|ConfigNodes|LoneMember|AdminClient|Pebble|pekko|archunit' {} + || true
+# quick_tests FIND-ARGUMENT...: the test classes there that start no cluster or process.
+quick_tests() {
+    find "$@" -name '*Test.java' -exec grep -LE '^@Tag\("(cluster|process)"\)' {} + || true
 }
 
-# The changed test classes, and the unit tests in the packages of all changed sources.
+# The changed test classes, and the quick tests in the packages of all changed sources.
 changed_tests() {
     { git diff --name-only HEAD; git ls-files --others --exclude-standard; } | grep '/src/' | while read -r file; do
         case $file in *Test.java) [ ! -f "$file" ] || echo "$file" ;; esac
         package=$(dirname -- "$file" | sed 's:/src/main/:/src/test/:')
-        case $file in *.java) found=$(unit_tests "$package" -maxdepth 1 2>/dev/null) ;; *) found= ;; esac
-        echo "${found:-$(unit_tests "${file%%/src/*}/src")}"
+        case $file in *.java) found=$(quick_tests "$package" -maxdepth 1 2>/dev/null) ;; *) found= ;; esac
+        echo "${found:-$(quick_tests "${file%%/src/*}/src")}"
     done
 }
 
@@ -22,20 +21,23 @@ run_fast_tests() {
     if [ $# = 0 ]; then
         tests=$(changed_tests | sort -u)
     else
-        module=${1%/}
-        [ -d "$module/src" ] || module=policies/$module
-        [ -d "$module/src" ] || fail "there is no module '$1'. Modules: $(echo */src policies/*/src | sed 's:/src::g; s:policies/::g')"
-        tests=$(unit_tests "$module/src")
+        [ $# = 1 ] || fail "usage: weir test MODULE"
+        for module in "${1%/}" "core/$1" "features/$1" ''; do
+            [ ! -d "$module/src/test" ] || break
+        done
+        [ -n "$module" ] ||
+            fail "there is no module '$1' with tests. Modules: $(echo */src/test core/*/src/test features/*/src/test | sed 's:/src/test::g; s:core/::g; s:features/::g')"
+        tests=$(quick_tests "$module/src")
     fi
     if [ -z "$tests" ]; then
-        echo "weir: no tests to run: no source has changed since the last commit, or the module has no unit tests." >&2
+        echo "weir: no tests to run: no source has changed since the last commit." >&2
         exit 0
     fi
     find_java
     find_maven
     remove_reports
     status=0
-    maven -Punlinted -Dweir.specs.phase=none -DforkCount=1 \
+    maven -Punlinted -Dweir.specs.phase=none -DforkCount=2 \
         -am -pl "$(echo "$tests" | sed 's:/src/.*::' | sort -u | paste -s -d , -)" \
         "-Dtest=$(echo "$tests" | sed 's:.*/src/test/java/::' | paste -s -d , -)" test || status=1
     summarize 5
@@ -48,7 +50,8 @@ reports() {
 }
 
 remove_reports() {
-    rm -rf ./*/target/unlinted/surefire-reports policies/*/target/unlinted/surefire-reports node/target/faults/*/report.txt
+    rm -rf ./*/target/unlinted/surefire-reports core/*/target/unlinted/surefire-reports \
+        features/*/target/unlinted/surefire-reports node/target/faults/*/report.txt
 }
 
 # summarize COUNT: that many of the slowest test classes, and the tests that were skipped or have failed, with the reason.
@@ -182,12 +185,29 @@ run_soak() {
     exit $status
 }
 
+# run_all_modules MAVEN-ARGUMENT...: Maven would test a module only after those that it uses, and node has the tests that wait most.
+# So one run of Maven tests node, and a second one the other modules beside it. The clusters under faults then get the whole machine.
+run_all_modules() {
+    # Compiles everything. The one test makes Maven download what it needs for the others.
+    maven -T 2 -Dtest=TestKindTest "$@" test || return 1
+    maven -Pcompiled -pl '!node' "$@" test >target/modules.log 2>&1 &
+    others=$!
+    status=0
+    maven -Pcompiled,only-node -Dweir.faults.phase=none "$@" test || status=1
+    wait $others || status=1
+    others=
+    cat target/modules.log
+    maven -Pcompiled -Dtest=ProcessFaultsTest "$@" test || status=1
+    return $status
+}
+
 run_tests() {
     case ${1:-} in
     --fast)
         shift
         run_fast_tests "$@"
         ;;
+    [!-]*) run_fast_tests "$@" ;;
     --faults)
         shift
         run_faults "$@"
@@ -237,11 +257,11 @@ run_tests() {
     lint_beside_tests &
     linting=$!
     # The shell shields background jobs from Ctrl-C.
-    trap 'kill $linting $(pgrep -P $linting); exit 130' INT TERM
+    trap 'for job in $linting ${others:-}; do kill "$job" $(pgrep -P "$job"); done; exit 130' INT TERM
     make_scratch
     tests=passed
     # The modules after a failed test run too. Maven still fails if a test JVM crashes.
-    maven -T 2 -Punlinted $mode -Dmaven.test.failure.ignore "-Dweir.test.tmp=$scratch" "$@" test || tests=FAILED
+    run_all_modules -Punlinted $mode -Dmaven.test.failure.ignore "-Dweir.test.tmp=$scratch" "$@" || tests=FAILED
     [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED
     touch target/tested
     linters=passed

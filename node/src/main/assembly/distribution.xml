@@ -15,7 +15,7 @@
     <fileSet><directory>${project.basedir}/src/main/dist/jvm</directory><outputDirectory>jvm</outputDirectory></fileSet>
     <fileSet><directory>${project.basedir}/../examples</directory><outputDirectory>examples</outputDirectory></fileSet>
     <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
-    <fileSet><directory>${project.basedir}/../policies</directory><outputDirectory>policies</outputDirectory><includes><include>*/docs/*.md</include></includes></fileSet>
+    <fileSet><directory>${project.basedir}/../features</directory><outputDirectory>features</outputDirectory><includes><include>*/docs/*.md</include></includes></fileSet>
     <fileSet>
       <directory>${project.basedir}/../cluster-config/src/main/resources/io/weir/config/formation</directory>
       <outputDirectory>profiles</outputDirectory>

@@ -19,7 +19,7 @@ import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.weir.policy.api.Filter;
 
-/** Which package may use which: {@code docs/architecture.md}, "Packages". */
+/** The rules of {@code docs/architecture.md} that the dependencies between modules do not express. */
 @AnalyzeClasses(packages = "io.weir", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
     private static final String NODE = "io.weir.node.";
@@ -33,31 +33,11 @@ final class ArchitectureTest {
     /** Only a message between nodes is left there, because its name is on the wire. */
     private static final String WIRE = NODE + "control.session";
 
-    private static final String[] FOUNDATION = {
-        STATE, NODE + "support..", NODE + "log..", NODE + "cluster..", NODE + "internals..", ADMIN
-    };
-
     @ArchTest
     static final ArchTests actors = ArchTests.in(ActorRules.class);
 
     @ArchTest
     static final ArchTests internals = ArchTests.in(InternalsRules.class);
-
-    @ArchTest
-    static final ArchRule protocolsSeeNothingOfTheRest = noClasses()
-            .that()
-            .resideInAPackage("io.weir.protocol..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.weir.config..", "io.weir.node..");
-
-    @ArchTest
-    static final ArchRule configurationSeesNothingOfTheNode = noClasses()
-            .that()
-            .resideInAPackage("io.weir.config..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.weir.node..");
 
     @ArchTest
     static final ArchRule onlyItsCommandSeesTheImporters = noClasses()
@@ -72,13 +52,6 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule foldersHaveNoCycles =
             slices().matching(NODE + "(*)..").should().beFreeOfCycles();
-
-    @ArchTest
-    static final ArchRule theFoundationSeesNoFeature = noClasses()
-            .that()
-            .resideInAnyPackage(FOUNDATION)
-            .should()
-            .dependOnClassesThat(resideInAPackage(NODE + ".").and(resideOutsideOfPackages(FOUNDATION)));
 
     @ArchTest
     static final ArchRule decisionsUseOnlyDecisions = noClasses()

@@ -123,7 +123,7 @@ public record PolicyKind<P extends Policy>(
 
         /** The node's own come first, in the order of their file. The order of jars is not defined, so the others go by name. */
         private static String rank(Class<?> provider) {
-            return provider.getName().startsWith("io.weir.node.") ? "" : provider.getName();
+            return provider.getName().matches("io\\.weir\\.(node|policy)\\..*") ? "" : provider.getName();
         }
 
         Registry(List<Provider> providers) {

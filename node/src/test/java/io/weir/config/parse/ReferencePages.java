@@ -138,7 +138,7 @@ final class ReferencePages {
 
     /** In the module of the policy, if it has one. */
     private static Path policyPage(String name) throws IOException {
-        try (Stream<Path> modules = Files.list(Path.of("../policies"))) {
+        try (Stream<Path> modules = Files.list(Path.of("../features"))) {
             return modules.map(module -> module.resolve("docs/" + name + ".md"))
                     .filter(Files::exists)
                     .findFirst()

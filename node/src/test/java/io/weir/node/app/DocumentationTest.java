@@ -186,7 +186,8 @@ class DocumentationTest {
             "protocols/src",
             "cluster-config/src",
             "policy-api/src",
-            "policies",
+            "core",
+            "features",
             "kubernetes/src",
             "examples/plugin/src",
             "node/src",
@@ -194,7 +195,8 @@ class DocumentationTest {
         }) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
                 all.filter(path -> path.toString().endsWith(end))
-                        .filter(path -> path.toString().contains(part))
+                        .filter(path -> path.toString().contains(part)
+                                && !path.toString().contains("/target/"))
                         .forEach(files::add);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -95,7 +95,7 @@ final class Gateway implements AutoCloseable {
                         .replace("FOLDER", folder.resolve("site").toString())
                         .replace(
                                 "DESCRIPTORS",
-                                Path.of("../policies/grpc/src/test/resources/grpc/library.pb")
+                                Path.of("../features/grpc/src/test/resources/grpc/library.pb")
                                         .toAbsolutePath()
                                         .normalize()
                                         .toString());

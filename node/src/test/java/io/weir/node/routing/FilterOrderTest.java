@@ -34,7 +34,7 @@ class FilterOrderTest {
               - { name: add-headers, add-headers: { response: { X-A: b } } }
               - { name: nginx-headers, nginx-headers: {} }
               - { name: headers, headers: { response: { remove: [Server] } } }
-              - { name: transcode, transcode: { descriptors: "file:../policies/grpc/src/test/resources/grpc/library.pb", services: [weir.test.Library] } }
+              - { name: transcode, transcode: { descriptors: "file:../features/grpc/src/test/resources/grpc/library.pb", services: [weir.test.Library] } }
               - { name: rewrite, rewrite: { request: { method: POST } } }
               - { name: transform, transform: { request: { accept: [application/xml] } } }
               - { name: cache, cache: {} }
