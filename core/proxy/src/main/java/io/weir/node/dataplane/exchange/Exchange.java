@@ -596,7 +596,7 @@ public final class Exchange {
     long credentialDeadline(long end, long now) {
         return switch (phase) {
             case TUNNEL -> end;
-            case RESPOND -> forwarding.endOfResponse(end);
+            case RESPOND -> forwarding.relay.endOfResponse(end);
             default -> Math.max(end, now + 1); // a request made in time gets its response
         };
     }

@@ -2,13 +2,10 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route;
-import io.weir.node.balancing.RequestSource;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
-import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.LoopCounters;
 import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.dataplane.upstream.BoundConnections;
 import io.weir.node.dataplane.upstream.Http1UpstreamConnection;
@@ -35,75 +32,40 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The upstream half of an exchange: attempts endpoints and streams the request and response. Reused; confined to its loop. */
-final class Forwarder implements ConnectionRequester, RequestSource, ResponseSink {
-    private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
+/**
+ * The upstream half of an exchange: gets a connection for each attempt, and decides what follows a response, a failure or a deadline.
+ * Reused; confined to its loop.
+ */
+final class Forwarder implements ConnectionRequester, ResponseSink {
     private static final long MAX_TRANSLATING_NANOS = 5_000_000_000L;
-
-    /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
-    private static final long TO_FINISH_MILLIS = 60_000;
-
-    private static final long MIN_STALL_NANOS = 200_000_000;
-
-    /** The queue has its own time limit. */
-    private static final long MAX_SLOT_WAIT_NANOS = 365 * 86_400_000_000_000L;
-
-    private enum ResponseLength {
-        KNOWN,
-        UNKNOWN,
-        /** A stream of events. */
-        ENDLESS
-    }
 
     private final Exchange exchange;
     private final LoopExchanges traffic;
     private final LoopContext loop;
     private final RequestBodySender upload;
     private final RetryState attempts;
+    final UpstreamDeadlines deadlines;
+    final EndpointUse use;
+    final ResponseRelay relay;
     private @Nullable UpstreamStream connection;
     private long ticket;
 
     /** That of {@link #rules}. */
     private long revision;
 
-    /** The current attempt, while tracing is on. */
-    private RequestTrace.@Nullable Attempt span;
-
     private @Nullable HedgedRequest hedge;
     /** Set while it counts this request. */
     private @Nullable LongAdder unanswered;
-
-    /** Of the current attempt, if its endpoint has a limit. */
-    private @Nullable Slot slot;
 
     private @Nullable EndpointWait wait;
     private @Nullable TranslatedResponse translated;
     /** True until this attempt's response has started. */
     private boolean relocates;
 
-    private long endBefore;
-    private long attemptEndsBefore;
-    private long deadlineNanos;
-    /** How late the loop had been in total when the attempt began. */
-    private long postponedBeforeNanos;
-    /** What remains of the connect timeout after the time for a failover. */
-    private long restToConnectNanos;
     /** The connection is authenticated for this client. */
     private boolean bound;
 
-    private boolean busy;
-    /** When this attempt's request was sent completely; 0 before that. */
-    private long sentNanos;
-
-    /** Of a response that has begun; 0 while the client holds it up. */
-    private long silentSinceNanos;
-
-    private boolean eventStream;
-
-    private ResponseLength responseLength = ResponseLength.KNOWN;
     private @Nullable WebSocketTunnel tunnel;
 
     Forwarder(Exchange exchange, LoopExchanges traffic) {
@@ -111,32 +73,33 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.attempts = new RetryState(exchange, loop);
+        this.deadlines = new UpstreamDeadlines(exchange, loop);
+        this.use = new EndpointUse(exchange, loop, attempts);
+        this.relay = new ResponseRelay(exchange);
         this.upload = new RequestBodySender(exchange, this);
     }
 
     void clear() {
         upload.clear();
         attempts.clear();
-        span = null;
+        use.clear();
         connection = null;
         endTranslation();
         tunnel = null;
         ticket++;
-        endBefore = Long.MAX_VALUE;
-        responseLength = ResponseLength.KNOWN;
+        deadlines.clear();
+        relay.clear();
     }
 
     void start() {
         UpstreamPlan target = exchange.context.upstream();
         attempts.begin(traffic.upstreamState(target));
         revision = exchange.snapshot.revision();
-        long total = rules().totalNanos;
         exchange.changes.applyRouteEdits();
         if (exchange.record.trace != null) {
             exchange.changes.propagate(exchange.record.trace);
         }
-        endBefore = total == 0 ? Long.MAX_VALUE : exchange.record.startNanos + total;
-        endBefore = Math.min(endBefore, exchange.call.deadline());
+        deadlines.begin(rules());
         if (exchange.route().targets().upstreams().length > 1) {
             unanswered = target.unanswered();
             unanswered.increment();
@@ -204,9 +167,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         }
         exchange.enter(Phase.CONNECT);
         EndpointSlots slots = slots();
-        slot = slots == null ? null : slots.tryAcquire(endpoint);
+        Slot slot = slots == null ? null : slots.tryAcquire(endpoint);
         if (slots == null || slot != null) {
-            attemptAt(endpoint, own);
+            attemptAt(endpoint, slot, own);
         } else {
             awaitSlot(slots, endpoint, own);
         }
@@ -217,19 +180,18 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             own.abandon();
         } // the client authenticates again on another connection
         ticket++;
-        setDeadline(System.nanoTime() + MAX_SLOT_WAIT_NANOS);
+        deadlines.suspend();
         wait = new EndpointWait(exchange, this, slots, picked);
         wait.begin();
     }
 
     void onSlot(EndpointPlan endpoint, Slot taken) {
         wait = null;
-        slot = taken;
         if (exchange.response.sessionCookie != null
                 || !loop.picker().keepsSession(rules().plan, endpoint, exchange.context)) {
             loop.picker().beginSession(rules().plan, endpoint, exchange.context);
         }
-        attemptAt(endpoint, null);
+        attemptAt(endpoint, taken, null);
     }
 
     void onNoSlot(Problem problem) {
@@ -238,19 +200,12 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     }
 
     /** @param own the connection that is bound to the client */
-    private void attemptAt(EndpointPlan endpoint, @Nullable Http1UpstreamConnection own) {
-        ForwardingRules rules = rules();
-        exchange.record.endpoint = endpoint;
-        busy = true;
-        sentNanos = 0;
-        upload.rewind();
-        loop.counters().begun(endpoint.status());
-        ticket++;
+    private void attemptAt(EndpointPlan endpoint, @Nullable Slot slot, @Nullable Http1UpstreamConnection own) {
         long now = System.nanoTime();
-        if (exchange.record.trace != null) {
-            span = exchange.record.trace.beginAttempt(endpoint, now);
-        }
-        UpstreamCredentials credentials = rules.plan.credentials();
+        use.begin(endpoint, slot, now);
+        upload.rewind();
+        ticket++;
+        UpstreamCredentials credentials = rules().plan.credentials();
         if (credentials == null) {
             connect(endpoint, own, now);
         } else {
@@ -281,29 +236,19 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (pending == null) {
             then.run();
         } else {
-            setDeadline(System.nanoTime() + MAX_SLOT_WAIT_NANOS);
+            deadlines.suspend();
             pending.thenRun(() -> loop.events().execute(() -> exchange.continueWith(then)));
         }
     }
 
     private void connect(EndpointPlan endpoint, @Nullable Http1UpstreamConnection own, long now) {
         ForwardingRules rules = rules();
-        attemptEndsBefore = rules.perTryNanos == 0 ? Long.MAX_VALUE : now + rules.perTryNanos;
-        postponedBeforeNanos = loop.timer().postponedNanos();
-        long toConnect = rules.perTryNanos == 0 ? rules.connectNanos : Math.min(rules.connectNanos, rules.perTryNanos);
-        restToConnectNanos = Math.max(0, toConnect - rules.failoverNanos);
-        setDeadline(now + toConnect - restToConnectNanos);
+        deadlines.onConnecting(rules, now);
         if (own == null) {
             traffic.pools().acquire(rules.plan, endpoint, this, ticket);
         } else {
             onConnection(own);
         }
-    }
-
-    /** Capped by the overall exchange deadline. */
-    void setDeadline(long nanos) {
-        deadlineNanos = nanos;
-        exchange.client().setDeadline(Math.min(nanos, endBefore));
     }
 
     @Override
@@ -332,12 +277,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         relocates = true;
         exchange.enter(Phase.FORWARD);
         exchange.record.upstreamStartNanos = System.nanoTime();
-        if (attemptEndsBefore != Long.MAX_VALUE) {
-            attemptEndsBefore += loop.timer().postponedNanos() - postponedBeforeNanos;
-        }
-        if (span != null) {
-            span.connectedNanos = exchange.record.upstreamStartNanos;
-        }
+        deadlines.onConnected();
+        use.onConnected();
         taken.begin(hedge == null ? sink(taken) : hedge.watch(taken, sink(taken)), isHead());
         if (exchange.webSocket && !taken.requestTunnel(exchange.request)) {
             connection = null;
@@ -347,14 +288,14 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         upload.begin(taken);
         if (exchange.hasLostCredential()) {
             abandonConnection();
-            releaseEndpoint();
+            use.release();
             exchange.onCredentialInvalid();
             return;
         }
         RequestHeadWriter.write(
                 loop.headBytes(),
                 exchange,
-                endpoint().origin(),
+                use.endpoint().origin(),
                 upload.isChunked(),
                 taken.framesBodies(),
                 exchange.record.upstreamStartNanos);
@@ -376,7 +317,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** For a hedge; null if there is none. */
     @Nullable
     EndpointPlan otherEndpoint() {
-        return attempts.beside(endpoint());
+        return attempts.beside(use.endpoint());
     }
 
     /** Sends the request of a hedge. Returns false if the backend's or the client's credentials are lacking. */
@@ -403,20 +344,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             long startNanos,
             @Nullable Outcome replaced) {
         abandonConnection();
-        if (replaced != null) {
-            record(replaced, System.nanoTime());
-        }
-        attempts.failed(endpoint());
-        releaseEndpoint();
-        if (span != null) {
-            span.endNanos = System.nanoTime();
-        }
-        span = otherSpan;
-        busy = true;
+        use.continueAt(other, otherSpan, startNanos, replaced);
         connection = taken;
-        exchange.record.endpoint = other;
-        exchange.record.upstreamStartNanos = startNanos;
-        sentNanos = startNanos;
         attempts.sent(taken.isReused());
         return sink(taken);
     }
@@ -442,7 +371,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (relocation == null || head.status() < 200) {
             return head;
         }
-        return RelocatedHead.of(head, relocation, exchange, endpoint());
+        return RelocatedHead.of(head, relocation, exchange, use.endpoint());
     }
 
     /** Stops translating after the response head. */
@@ -460,11 +389,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** Called when translations have processed all they can. {@code waits}: asynchronous work is pending. */
     void renewDeadline(boolean waits) {
         if (waits) {
-            setDeadline(System.nanoTime() + MAX_TRANSLATING_NANOS);
+            deadlines.set(System.nanoTime() + MAX_TRANSLATING_NANOS);
         } else if (exchange.phase() == Phase.RESPOND) {
-            setDeadline(System.nanoTime() + idleTimeout(canReadMore()));
+            deadlines.set(System.nanoTime() + idleTimeout(canReadMore()));
         } else if (upload.isSent()) {
-            setDeadline(System.nanoTime() + rules().idleNanos);
+            deadlines.set(System.nanoTime() + rules().idleNanos);
         }
     }
 
@@ -484,16 +413,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     void requestSent() {
         if (exchange.phase() == Phase.FORWARD) {
             long now = System.nanoTime();
-            sentNanos = now;
-            // The time of an upload is the client's, and does not count against the attempt.
-            long perTry = rules().perTryNanos == 0
-                    ? Long.MAX_VALUE
-                    : attemptEndsBefore + now - exchange.record.upstreamStartNanos;
-            // A call's own deadline replaces the response timeout, and is part of endBefore.
-            setDeadline(
-                    exchange.call.deadline() == Long.MAX_VALUE
-                            ? Math.min(now + rules().responseNanos, perTry)
-                            : perTry);
+            use.onSent(now);
+            deadlines.onSent(rules(), now);
             if (hedge != null && !bound && upload.isReplayable()) {
                 hedge.onSent(now);
             }
@@ -518,7 +439,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** Sets the timeout for whichever side stalls the upload. Once the response has started, activity on either counts. */
     void awaitMoreOfBody() {
         boolean forClient = exchange.phase() == Phase.FORWARD && isBackendWritable();
-        setDeadline(
+        deadlines.set(
                 System.nanoTime() + (forClient ? exchange.client().settings().bodyNanos() : rules().idleNanos));
     }
 
@@ -536,7 +457,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     @Override
     public void onUpstreamWritable() {
         if (exchange.phase() == Phase.FORWARD && !upload.isSent()) {
-            setDeadline(System.nanoTime() + exchange.client().settings().bodyNanos());
+            deadlines.set(System.nanoTime() + exchange.client().settings().bodyNanos());
         }
         upload.resume();
     }
@@ -558,10 +479,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             ParsedResponse received, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         ParsedResponse head = relocated(received);
         exchange.record.upstreamHeadNanos = System.nanoTime();
-        if (span != null) {
-            span.headNanos = exchange.record.upstreamHeadNanos;
-            span.status = head.status();
-        }
+        use.onHead(head.status());
         if (head.status() == 101) {
             if (exchange.context.headListener != null) {
                 exchange.context.headListener.accept(head);
@@ -573,13 +491,13 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             exchange.call.onResponseHead(head);
         }
         CredentialsWriter.onResponse(rules().plan, head, exchange.call, exchange.record.upstreamStartNanos);
-        if (attempts.shouldRetry(head, endpoint(), isReplayable())) {
+        if (attempts.shouldRetry(head, use.endpoint(), isReplayable())) {
             if (!ended) {
                 abandonConnection();
             }
             connection = null;
             endTranslation();
-            attemptFailed();
+            use.onFailed();
             retry();
             return;
         }
@@ -600,9 +518,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             exchange.replyServed();
             return;
         }
-        eventStream = !ended && EventStream.is(head);
-        if (eventStream) {
-            endBefore = exchange.call.deadline();
+        if (relay.begin(head, ended)) {
+            deadlines.liftTotal();
         }
         exchange.enter(Phase.RESPOND);
         if (watch == null ? exchange.context.failover != null : !watch.wantsRest()) {
@@ -610,39 +527,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             exchange.releaseRevision();
         }
         answered();
-        if (!ended && exchange.credentialLifetime != null) {
-            length(head);
-        }
-        exchange.record.status = head.status();
-        exchange.record.streamed = eventStream || !ended && head.headers().contentLength() < 0;
-        exchange.record.bytesOut = length;
-        try {
-            exchange.client().sendHead(head, framing, in, start, length, ended);
-        } catch (OutOfMemoryError e) {
-            notSent(ended, e);
-            return;
-        }
-        if (watch != null) {
-            watch.data(in, start, length, ended);
-        }
-        afterPart(ended);
-    }
-
-    private void length(ParsedResponse head) {
-        if (head.headers().contentLength() >= 0) {
-            responseLength = ResponseLength.KNOWN;
+        if (relay.sendHead(head, framing, in, start, length, ended)) {
+            afterPart(ended);
         } else {
-            responseLength = eventStream ? ResponseLength.ENDLESS : ResponseLength.UNKNOWN;
+            cutOff(ended);
         }
-    }
-
-    /** Until when a started response may continue if the credential expires at {@code end}; Unix milliseconds. */
-    long endOfResponse(long end) {
-        return switch (responseLength) {
-            case ENDLESS -> end;
-            case UNKNOWN -> Math.min(end, Long.MAX_VALUE - TO_FINISH_MILLIS) + TO_FINISH_MILLIS;
-            case KNOWN -> Long.MAX_VALUE;
-        };
     }
 
     /** Another response is sent in place of this one. */
@@ -651,7 +540,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             abandonConnection();
         }
         connection = null;
-        responded(status);
+        use.onResponded(status);
         leave();
     }
 
@@ -663,7 +552,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         }
         endTranslation();
         leave();
-        record(Outcome.SUCCESS, exchange.record.upstreamHeadNanos);
+        use.record(Outcome.SUCCESS, exchange.record.upstreamHeadNanos);
         exchange.enter(Phase.TUNNEL);
         exchange.releaseRevision();
         exchange.record.status = head.status();
@@ -692,7 +581,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (taken != null) {
             taken.endTunnel();
         }
-        releaseEndpoint();
+        use.release();
         exchange.end(false, lingering);
     }
 
@@ -709,20 +598,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     public void onBody(ByteBuf in, int start, int length, boolean ended) {
         if (exchange.phase() == Phase.TUNNEL) {
             tunnel().fromBackend(in, start, length, ended);
-            return;
+        } else if (relay.sendPart(in, start, length, ended)) {
+            afterPart(ended);
+        } else {
+            cutOff(ended);
         }
-        exchange.record.bytesOut += length;
-        try {
-            exchange.client().sendPart(in, start, length, ended);
-        } catch (OutOfMemoryError e) {
-            notSent(ended, e);
-            return;
-        }
-        WatchedResponse watch = exchange.response.watched;
-        if (watch != null) {
-            watch.data(in, start, length, ended);
-        }
-        afterPart(ended);
     }
 
     @Override
@@ -730,17 +610,12 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (translated == null) {
             exchange.call.ended(lines);
         }
-        exchange.client().sendTrailers(lines);
-        WatchedResponse watch = exchange.response.watched;
-        if (watch != null) {
-            watch.end();
-        }
+        relay.sendTrailers(lines);
         afterPart(true);
     }
 
-    /** No buffer could be allocated for the client. If the response has {@code ended}, its connection is back in the pool. */
-    private void notSent(boolean ended, OutOfMemoryError cause) {
-        LOG.error("a response is cut off: {}", cause.toString());
+    /** If the response has {@code ended}, its connection is back in the pool. */
+    private void cutOff(boolean ended) {
         if (ended) {
             connection = null;
         }
@@ -762,20 +637,20 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
                 taken.setReading(takesMore);
             }
             long now = System.nanoTime();
-            silentSinceNanos = takesMore ? now : 0;
-            setDeadline(now + idleTimeout(takesMore));
+            relay.awaitBackendSince(takesMore ? now : 0);
+            deadlines.set(now + idleTimeout(takesMore));
         }
     }
 
     private void onResponseComplete() {
-        responded(exchange.record.status);
+        use.onResponded(exchange.record.status);
         leave();
         exchange.end(exchange.keepAlive(), !exchange.bodyReader().ended());
     }
 
     /** The client has left, and its timer with it. */
     void onClientReplaced() {
-        setDeadline(deadlineNanos);
+        deadlines.setAgain();
         if (exchange.phase() == Phase.RESPOND) {
             onClientWritable();
         }
@@ -788,28 +663,14 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             translation.resume();
         } else if (taken != null) {
             taken.setReading(true);
-            silentSinceNanos = System.nanoTime();
-            setDeadline(silentSinceNanos + rules().idleNanos);
+            long now = System.nanoTime();
+            relay.awaitBackendSince(now);
+            deadlines.set(now + rules().idleNanos);
         }
     }
 
-    /** Whether the backend has sent nothing for most of the exchange, although its response has begun. Events and calls may pause. */
     boolean isStalled() {
-        long now = System.nanoTime();
-        long silent = now - silentSinceNanos;
-        return connection != null
-                && silentSinceNanos != 0
-                && !eventStream
-                && !exchange.call.isActive()
-                && silent >= Math.max(MIN_STALL_NANOS, (now - exchange.record.startNanos) / 2);
-    }
-
-    private EndpointPlan endpoint() {
-        EndpointPlan known = exchange.record.endpoint;
-        if (known == null) {
-            throw new IllegalStateException("no endpoint yet");
-        }
-        return known;
+        return connection != null && relay.isStalled();
     }
 
     @Override
@@ -826,7 +687,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             abandon();
             exchange.abortResponse(GrpcCode.UNAVAILABLE, DataPlaneProblems.LOW_MEMORY.title());
         } else if (exchange.phase() == Phase.RESPOND) {
-            attemptFailed();
+            use.onFailed();
             leave();
             exchange.record.resetBy(ExchangeRecord.Reset.UPSTREAM_CLOSED);
             exchange.abortResponse(GrpcCode.UNAVAILABLE, "The backend ended the call before it was complete");
@@ -841,14 +702,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if ((failure == UpstreamFailure.REFUSED || failure == UpstreamFailure.TOO_LARGE) && attempts.isSent()) {
             exchange.context.timesSent--;
         }
-        if (span != null) {
-            span.error = DataPlaneProblems.of(failure).type();
-        }
-        if (!failure.blamesEndpoint()) {
-            releaseEndpoint();
-        }
-        attemptFailed();
-        if (attempts.shouldRetry(failure, endpoint(), isReplayable())) {
+        use.onFailed(failure);
+        if (attempts.shouldRetry(failure, use.endpoint(), isReplayable())) {
             retry();
         } else {
             leave();
@@ -863,14 +718,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     private void retry() {
         cancelHedge();
-        if (span != null) {
-            GrpcCode code = exchange.call.reportedCode();
-            if (code != null && span.error.isEmpty()) {
-                span.error = code.name();
-            }
-            span.endNanos = System.nanoTime();
-            span = null;
-        }
+        use.onRetry();
         exchange.record.retries++;
         exchange.enter(Phase.CONNECT);
         long delay = attempts.delayNanos();
@@ -883,8 +731,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     private void attemptAfter(long delay) {
         long waiting = ++ticket;
-        restToConnectNanos = 0;
-        setDeadline(System.nanoTime() + delay + rules().connectNanos);
+        deadlines.onBackoff(rules(), delay);
         loop.events()
                 .schedule(
                         () -> {
@@ -896,57 +743,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
                         TimeUnit.NANOSECONDS);
     }
 
-    private void responded(int status) {
-        Outcome outcome = Outcome.of(status, exchange.call.code());
-        if (outcome == Outcome.FAILURE) {
-            attemptFailed();
-        } else if (busy) {
-            record(outcome, exchange.record.upstreamHeadNanos);
-            releaseEndpoint();
-        }
-    }
-
-    private void attemptFailed() {
-        attempts.failed(endpoint());
-        if (busy) {
-            record(exchange.phase() == Phase.CONNECT ? Outcome.UNREACHABLE : Outcome.FAILURE, System.nanoTime());
-            releaseEndpoint();
-        }
-    }
-
-    private void record(Outcome outcome, long now) {
-        long end = exchange.phase() == Phase.RESPOND ? exchange.record.upstreamHeadNanos : now;
-        long latency = sentNanos == 0 ? LoopCounters.NO_LATENCY : end - sentNanos;
-        loop.counters().record(rules().plan, endpoint(), this, outcome, latency, now);
-    }
-
-    @Override
-    public long pathHash() {
-        return RequestSource.path(rules().plan, exchange.context);
-    }
-
-    @Override
-    public long clientHash() {
-        return RequestSource.client(rules().plan, exchange.context);
-    }
-
-    /** Releases the endpoint without recording an outcome. */
-    private void releaseEndpoint() {
-        if (busy) {
-            busy = false;
-            loop.counters().ended(endpoint().status());
-            if (slot != null) {
-                slot.release(0, Slot.NO_LATENCY);
-                slot = null;
-            }
-        }
-    }
-
     void onDeadline() {
         UpstreamStream taken = connection;
         if (exchange.phase() == Phase.RESPOND) {
             abandon();
-            boolean total = System.nanoTime() >= endBefore;
+            boolean total = deadlines.isTotalOver();
             exchange.record.resetBy(
                     exchange.client().isWritable()
                             ? ExchangeRecord.Reset.UPSTREAM_TIMEOUT
@@ -956,16 +757,15 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             } else {
                 exchange.abortResponse(GrpcCode.UNAVAILABLE, "The stream was idle for longer than timeouts.idle");
             }
-        } else if (System.nanoTime() >= endBefore) {
+        } else if (deadlines.isTotalOver()) {
             giveUp(DataPlaneProblems.TOTAL_TIMEOUT);
         } else if (translated != null && (taken == null || translated.waits()) || taken != null && upload.waits()) {
             giveUp(DataPlaneProblems.OVERLOADED);
-        } else if (taken == null && restToConnectNanos > 0 && !attempts.hasAlternative(endpoint())) {
-            setDeadline(System.nanoTime() + restToConnectNanos);
-            restToConnectNanos = 0;
+        } else if (taken == null && deadlines.canConnectLonger() && !attempts.hasAlternative(use.endpoint())) {
+            deadlines.connectLonger();
         } else if (taken == null) {
             // A timeout in the pool queue is no evidence about endpoint health.
-            boolean queued = traffic.pools().cancel(endpoint(), this, ticket);
+            boolean queued = traffic.pools().cancel(use.endpoint(), this, ticket);
             ticket++;
             fail(queued ? UpstreamFailure.OVERLOADED : UpstreamFailure.CONNECT_TIMEOUT);
         } else if (!exchange.bodyReader().ended() && taken.isWritable()) {
@@ -998,12 +798,12 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         }
         closeTunnel();
         abandonConnection();
-        if (busy) {
-            traffic.pools().cancel(endpoint(), this, ticket);
+        if (use.isBusy()) {
+            traffic.pools().cancel(use.endpoint(), this, ticket);
             if (exchange.phase() == Phase.FORWARD) {
-                record(Outcome.CANCELLED, System.nanoTime());
+                use.record(Outcome.CANCELLED, System.nanoTime());
             }
-            releaseEndpoint();
+            use.release();
         }
         ticket++;
         leave();

@@ -306,7 +306,7 @@ final class HedgedRequest implements ConnectionRequester {
             }
             if (outcome != null) {
                 long latency = stream == null ? LoopCounters.NO_LATENCY : now - sentNanos;
-                loop.counters().record(upstream, endpoint, forwarder, outcome, latency, now);
+                loop.counters().record(upstream, endpoint, forwarder.use, outcome, latency, now);
             }
             loop.counters().ended(endpoint.status());
         }

@@ -118,7 +118,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         if (translation == null ? exchange.bodyReader().ended() : translation.isDelivered()) {
             end();
         } else {
-            forwarding.setDeadline(
+            forwarding.deadlines.set(
                     System.nanoTime() + exchange.client().settings().bodyNanos());
             exchange.sendContinue();
             resume();
