@@ -10,11 +10,8 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
 import io.weir.node.policystate.decide.SumKey;
 import io.weir.node.policystate.decide.SumLedger;
-import io.weir.node.support.Mailbox;
-import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.ClusterState;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,10 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -33,9 +28,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * a removal. Nothing is sent or stored until a sum is used. Thread-safe.
  */
 final class ClusterSums {
-    private static final Duration TICK = Duration.ofMillis(50);
     private static final long DAY_MILLIS = 86_400_000;
-    private static final long STOP_SECONDS = 3;
     private static final int KEY_BYTES = 2 * Long.BYTES;
     private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -43,34 +36,25 @@ final class ClusterSums {
     private final ClusterLog log;
     private final InstantSource clock;
     private final SumLedger ledger = new SumLedger();
-    private final Mailbox mailbox;
-    private final OnDemandTask ticks;
-    private final AtomicBoolean woken = new AtomicBoolean();
-    private final CompletableFuture<Done> stopped = new CompletableFuture<>();
-    private boolean stopping;
+    private final LedgerDriver driver;
     private long sweptDay;
 
     ClusterSums(ActorSystem<?> system, InstantSource clock) {
         scope = NodeScope.of(system);
         this.clock = clock;
         log = ClusterLog.get(system);
-        mailbox = scope.mailbox("weir-sums");
-        ticks = new OnDemandTask("policy-sums", TICK, mailbox.scheduler(), () -> {
-            tick();
-            return false;
-        });
-        scope.onStop("weir-sums-return", this::stop);
+        driver = new LedgerDriver(scope, "weir-sums", "policy-sums", new Steps());
     }
 
     CompletionStage<Optional<ClusterState.Reservation>> reserve(SumKey key, long amount, long ceiling) {
         if (ledger.tryReserve(key, amount, ceiling, System.nanoTime())) {
             if (ledger.hasChanges()) {
-                wake();
+                driver.wake();
             }
             return CompletableFuture.completedFuture(Optional.of(reservation(key, amount)));
         }
         CompletableFuture<Optional<ClusterState.Reservation>> result = new CompletableFuture<>();
-        mailbox.execute(() -> {
+        driver.execute(() -> {
             ledger.reserve(key, amount, ceiling, System.nanoTime(), decision -> {
                 switch (decision) {
                     case RESERVED -> result.complete(Optional.of(reservation(key, amount)));
@@ -78,7 +62,7 @@ final class ClusterSums {
                     case UNKNOWN -> result.completeExceptionally(notStored());
                 }
             });
-            wake();
+            driver.wake();
         });
         return result;
     }
@@ -95,13 +79,13 @@ final class ClusterSums {
                 return DONE;
             }
             if (ledger.trySettle(key, reserved, amount)) {
-                ticks.wake();
+                driver.wakeSoon();
                 return DONE;
             }
             CompletableFuture<Boolean> stored = new CompletableFuture<>();
-            mailbox.execute(() -> {
+            driver.execute(() -> {
                 ledger.settle(key, reserved, amount, stored::complete);
-                wake();
+                driver.wake();
             });
             return stored.thenCompose(yes -> yes ? DONE : CompletableFuture.failedFuture(notStored()));
         };
@@ -176,40 +160,34 @@ final class ClusterSums {
         return rows;
     }
 
-    private CompletionStage<Done> stop() {
-        mailbox.execute(() -> {
-            stopping = true;
+    private final class Steps implements LedgerDriver.Ledger {
+        @Override
+        public void tick() {
+            ledger.tick(System.nanoTime(), !scope.members().isIsolated());
+        }
+
+        @Override
+        public void step(boolean stopping) {
+            Members members = scope.members();
+            // The size of the credit depends on the number of members, which only a member has.
+            if (members.isServing() && !members.isIsolated()) {
+                ledger.next(members.count(), System.nanoTime()).ifPresent(ClusterSums.this::write);
+            }
+        }
+
+        @Override
+        public void stop() {
             ledger.stop();
-            advance();
-        });
-        return stopped.completeOnTimeout(Done.getInstance(), STOP_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** Any thread. Requests that arrive together share a write. */
-    private void wake() {
-        if (!woken.get() && !woken.getAndSet(true)) {
-            mailbox.execute(() -> {
-                woken.set(false);
-                advance();
-            });
         }
-    }
 
-    private void tick() {
-        ledger.tick(System.nanoTime(), !scope.members().isIsolated());
-        advance();
-    }
-
-    private void advance() {
-        Members members = scope.members();
-        // The size of the credit depends on the number of members, which only a member has.
-        if (members.isServing() && !members.isIsolated()) {
-            ledger.next(members.count(), System.nanoTime()).ifPresent(this::write);
+        @Override
+        public boolean isSettled() {
+            return ledger.isSettled();
         }
-        if (stopping && ledger.isSettled()) {
-            stopped.complete(Done.getInstance());
-        } else if (!ledger.isIdle()) {
-            ticks.wake();
+
+        @Override
+        public boolean isIdle() {
+            return ledger.isIdle();
         }
     }
 
@@ -221,13 +199,13 @@ final class ClusterSums {
             log.dropExpired(clock.instant());
         }
         log.writeRows(command(write.claims()), ClusterLog.UNTIL_WRITTEN)
-                .whenComplete((result, failure) -> mailbox.execute(() -> {
+                .whenComplete((result, failure) -> driver.execute(() -> {
                     if (failure == null && result.isPresent()) {
                         ledger.onWritten(result.get().refused(), result.get().counts(), System.nanoTime());
-                        advance();
+                        driver.advance();
                     } else {
                         ledger.onFailure();
-                        ticks.wake();
+                        driver.wakeSoon();
                     }
                 }));
     }

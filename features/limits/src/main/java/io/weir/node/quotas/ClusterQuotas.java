@@ -8,6 +8,7 @@ import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Tables;
+import io.weir.node.policystate.LedgerDriver;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -15,10 +16,7 @@ import io.weir.node.quotas.decide.QuotaKey;
 import io.weir.node.quotas.decide.QuotaLedger;
 import io.weir.node.state.Limiter;
 import io.weir.node.support.LogThrottle;
-import io.weir.node.support.Mailbox;
-import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.admin.LimitView;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -33,11 +31,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,22 +45,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterQuotas {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterQuotas.class);
-    private static final Duration TICK = Duration.ofMillis(50);
-    private static final long STOP_SECONDS = 3;
 
     private final NodeScope scope;
     private final ClusterLog log;
     private final InstantSource clock;
     private final FormerQuotas former;
     private final QuotaLedger ledger;
-    private final Mailbox mailbox;
-    private final OnDemandTask ticks;
+    private final LedgerDriver driver;
     private final Map<Policy.RateLimit, QuotaLimiter> limiters = new ConcurrentHashMap<>();
-    private final AtomicBoolean woken = new AtomicBoolean();
-    private final CompletableFuture<Done> stopped = new CompletableFuture<>();
     private final LogThrottle warnings = new LogThrottle();
     private volatile boolean carriedOver;
-    private boolean stopping;
 
     public ClusterQuotas(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         scope = NodeScope.of(system);
@@ -72,15 +62,10 @@ public final class ClusterQuotas {
         this.former = former;
         log = ClusterLog.get(system);
         ledger = new QuotaLedger(run());
-        mailbox = scope.mailbox("weir-quotas");
-        ticks = new OnDemandTask("quota-claims", TICK, mailbox.scheduler(), () -> {
-            tick();
-            return false;
-        });
-        scope.onStop("weir-quota-return", this::stop);
+        driver = new LedgerDriver(scope, "weir-quotas", "quota-claims", new Steps());
         scope.onSystem(next -> {
             long run = run();
-            mailbox.execute(() -> ledger.continueAs(run));
+            driver.execute(() -> ledger.continueAs(run));
         });
     }
 
@@ -91,7 +76,7 @@ public final class ClusterQuotas {
     public Limiter limiter(Policy.RateLimit policy) {
         return limiters.computeIfAbsent(policy, absent -> {
             // The credit for the former terms would hold up the last requests under the new ones.
-            mailbox.execute(() -> ledger.rest(System.nanoTime()));
+            driver.execute(() -> ledger.rest(System.nanoTime()));
             return new QuotaLimiter(policy);
         });
     }
@@ -119,7 +104,7 @@ public final class ClusterQuotas {
         return carryOver()
                 .thenCompose(done -> log.writeRows(command, ClusterLog.TIMEOUT))
                 .thenAcceptAsync(
-                        written -> ledger.forgetCounts(written.orElseThrow().index()), mailbox);
+                        written -> ledger.forgetCounts(written.orElseThrow().index()), driver);
     }
 
     private CompletionStage<?> carryOver() {
@@ -177,50 +162,45 @@ public final class ClusterQuotas {
         }
     }
 
-    private CompletionStage<Done> stop() {
-        mailbox.execute(() -> {
-            stopping = true;
+    private final class Steps implements LedgerDriver.Ledger {
+        @Override
+        public void tick() {
+            ledger.tick(System.nanoTime());
+            if (ledger.isStuck(System.nanoTime()) && warnings.tryAcquire()) {
+                LOG.warn("quotas could not be stored on a majority of the nodes; until they can, their requests get 503"
+                        + " or follow on-owner-unavailable: allow");
+            }
+        }
+
+        @Override
+        public void step(boolean stopping) {
+            Members members = scope.members();
+            // Whether the others are reachable is only known to a member.
+            if (members.isServing() || stopping) {
+                ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
+                        .ifPresent(step -> take(step)
+                                .whenComplete((result, failure) -> driver.execute(() -> {
+                                    Objects.<Runnable>requireNonNullElse(result, ledger::onFailure)
+                                            .run();
+                                    driver.advance();
+                                })));
+            }
+        }
+
+        @Override
+        public void stop() {
             ledger.stop();
             tick();
-        });
-        return stopped.completeOnTimeout(Done.getInstance(), STOP_SECONDS, TimeUnit.SECONDS);
-    }
-
-    private void tick() {
-        ledger.tick(System.nanoTime());
-        if (ledger.isStuck(System.nanoTime()) && warnings.tryAcquire()) {
-            LOG.warn("quotas could not be stored on a majority of the nodes; until they can, their requests get 503"
-                    + " or follow on-owner-unavailable: allow");
         }
-        advance();
-    }
 
-    /** Any thread. Requests that arrive together share a step. */
-    private void wake() {
-        if (!woken.get() && !woken.getAndSet(true)) {
-            mailbox.execute(() -> {
-                woken.set(false);
-                advance();
-            });
+        @Override
+        public boolean isSettled() {
+            return ledger.isSettled();
         }
-    }
 
-    private void advance() {
-        Members members = scope.members();
-        // Whether the others are reachable is only known to a member.
-        if (members.isServing() || stopping) {
-            ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
-                    .ifPresent(step -> take(step)
-                            .whenComplete((result, failure) -> mailbox.execute(() -> {
-                                Objects.<Runnable>requireNonNullElse(result, ledger::onFailure)
-                                        .run();
-                                advance();
-                            })));
-        }
-        if (stopping && ledger.isSettled()) {
-            stopped.complete(Done.getInstance());
-        } else if (!ledger.isIdle()) {
-            ticks.wake();
+        @Override
+        public boolean isIdle() {
+            return ledger.isIdle();
         }
     }
 
@@ -273,7 +253,7 @@ public final class ClusterQuotas {
             this.policy = policy;
         }
 
-        /** Null until the mailbox has begun the period. */
+        /** Null until the driver has begun the period. */
         private @Nullable Period current(long nowMillis) {
             Period period = current;
             return period != null && nowMillis >= period.sinceMillis && nowMillis < period.account.endMillis
@@ -281,7 +261,7 @@ public final class ClusterQuotas {
                     : null;
         }
 
-        /** On the mailbox. */
+        /** On the driver's thread. */
         private Period begin() {
             Instant now = clock.instant();
             Period period = current(now.toEpochMilli());
@@ -307,7 +287,7 @@ public final class ClusterQuotas {
             }
             long result = ledger.credit.take(period.account, period.id(key, start, end), local());
             if (ledger.credit.isUrgent()) {
-                wake();
+                driver.wake();
             }
             return describe(period.account, result, now, status);
         }
@@ -320,10 +300,10 @@ public final class ClusterQuotas {
         @Override
         public void await(byte[] bytes, int start, int end, Executor loop, Waiter waiter) {
             byte[] copy = Arrays.copyOfRange(bytes, start, end);
-            mailbox.execute(() -> {
+            driver.execute(() -> {
                 QuotaKey key = begin().key(copy, 0, copy.length);
                 ledger.await(key, result -> reply(key.account(), result, loop, waiter), local(), System.nanoTime());
-                wake();
+                driver.wake();
             });
         }
 
@@ -344,15 +324,15 @@ public final class ClusterQuotas {
             if (period != null) {
                 charge(period.key(bytes, 0, bytes.length), tokens);
             } else {
-                mailbox.execute(() -> charge(begin().key(bytes, 0, bytes.length), tokens));
+                driver.execute(() -> charge(begin().key(bytes, 0, bytes.length), tokens));
             }
         }
 
         private void charge(QuotaKey key, long tokens) {
             ledger.credit.charge(key.account(), key.id(), tokens);
-            ticks.wake();
+            driver.wakeSoon();
             if (ledger.credit.isUrgent()) {
-                wake();
+                driver.wake();
             }
         }
     }

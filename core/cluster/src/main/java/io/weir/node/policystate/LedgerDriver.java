@@ -1,0 +1,97 @@
+package io.weir.node.policystate;
+
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.support.Mailbox;
+import io.weir.node.support.OnDemandTask;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.Done;
+
+/**
+ * Runs a ledger of credit on one thread: that of quotas, or that of sums. It has a timer only while the ledger has work, and waits for
+ * unused credit to be returned when the node stops. It belongs to the {@link NodeScope}. Thread-safe.
+ */
+public final class LedgerDriver implements Executor {
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final long STOP_SECONDS = 3;
+
+    private final Ledger ledger;
+    private final Mailbox mailbox;
+    private final OnDemandTask ticks;
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+    private boolean stopping;
+
+    /** Called on the driver's thread only. */
+    public interface Ledger {
+        /** Lets time pass. */
+        void tick();
+
+        /** Begins the next step on the log, if one is due. Its result comes back through {@link #execute}, and calls {@link #advance}. */
+        void step(boolean stopping);
+
+        /** From now on, all credit is to be returned. */
+        void stop();
+
+        /** Whether all that has to be written is. */
+        boolean isSettled();
+
+        /** Whether it needs no more ticks. */
+        boolean isIdle();
+    }
+
+    /** @param timer its name in {@code weir doctor} */
+    public LedgerDriver(NodeScope scope, String thread, String timer, Ledger ledger) {
+        this.ledger = ledger;
+        mailbox = scope.mailbox(thread);
+        ticks = new OnDemandTask(timer, TICK, mailbox.scheduler(), () -> {
+            ledger.tick();
+            advance();
+            return false;
+        });
+        scope.onStop(thread + "-return", this::stop);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        mailbox.execute(task);
+    }
+
+    /** Advances at once. Requests that arrive together share a step. */
+    public void wake() {
+        if (!woken.get() && !woken.getAndSet(true)) {
+            mailbox.execute(() -> {
+                woken.set(false);
+                advance();
+            });
+        }
+    }
+
+    /** Advances with the next tick. */
+    public void wakeSoon() {
+        ticks.wake();
+    }
+
+    /** On the driver's thread. */
+    public void advance() {
+        ledger.step(stopping);
+        if (stopping && ledger.isSettled()) {
+            stopped.complete(Done.getInstance());
+        } else if (!ledger.isIdle()) {
+            ticks.wake();
+        }
+    }
+
+    private CompletionStage<Done> stop() {
+        mailbox.execute(() -> {
+            stopping = true;
+            ledger.stop();
+            advance();
+        });
+        return stopped.completeOnTimeout(Done.getInstance(), STOP_SECONDS, TimeUnit.SECONDS);
+    }
+}
