@@ -1,8 +1,8 @@
 package io.weir.node.cache;
 
+import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.support.ReplicationResult;
 import io.weir.policy.api.Caches;
@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterPurges implements PurgeService {
 
     private static final int ID_BYTES = 12;
-    private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
 
     /** A node absent this long has been removed from the cluster and returns with empty caches. */
     private static final Duration RETENTION = Duration.ofMinutes(10);
@@ -48,7 +47,7 @@ public final class ClusterPurges implements PurgeService {
         caches.trust(
                 () -> entries.caughtUp() && !scope.isObsolete(system),
                 () -> Members.of(system).count() <= 1);
-        Periodic.start(system, "old-purges", LOOK_EVERY, () -> forgetOld(system));
+        ExpiredEntries.of(system).watch(entries, this::old);
     }
 
     /** Call before the node joins. */
@@ -74,16 +73,11 @@ public final class ClusterPurges implements PurgeService {
         });
     }
 
-    /** Only one node performs this cleanup. */
-    private void forgetOld(ActorSystem<?> system) {
-        if (Members.of(system).leads()) {
-            Instant before = Instant.now().minus(RETENTION);
-            List<String> old = known.entrySet().stream()
-                    .filter(entry -> entry.getValue().isBefore(before))
-                    .map(Map.Entry::getKey)
-                    .toList();
-            entries.forget(old);
-        }
+    private List<String> old(Instant now) {
+        return known.entrySet().stream()
+                .filter(entry -> entry.getValue().isBefore(now.minus(RETENTION)))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     @Override

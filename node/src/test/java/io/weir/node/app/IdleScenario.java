@@ -59,8 +59,7 @@ final class IdleScenario {
             // At most every 30 s, or once after the traffic
             entry("vault", 1),
             entry("ticket-keys", 1),
-            entry("old-purges", 1),
-            entry("expired-revocations", 1),
+            entry("expired-entries", 1),
             entry("session-file", 1),
             entry("usage-compaction", 1),
             entry("version-callers-copy", 1));

@@ -3,6 +3,7 @@ package io.weir.node.tokens;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminTokens;
 import io.weir.node.admin.AdminTokens.Token;
+import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
@@ -69,16 +70,13 @@ public final class ClusterTokens implements AdminTokens {
         Instant started = Instant.now();
         Member self = Members.of(system).self();
         String edge = Members.isCore(self) ? "" : Members.id(self);
+        ExpiredEntries.of(system).watch(entries, ofNodes::ended);
         Periodic.start(
                 system,
                 "node-token",
                 Duration.ZERO,
                 NodeTokens.ANNOUNCED_EVERY,
-                () -> {
-                    Instant now = Instant.now();
-                    entries.publish(NODE_ID + node, NodeTokens.text(edge, digest, salt, started, now));
-                    entries.forget(ofNodes.ended(now));
-                },
+                () -> entries.publish(NODE_ID + node, NodeTokens.text(edge, digest, salt, started, Instant.now())),
                 system.executionContext());
     }
 

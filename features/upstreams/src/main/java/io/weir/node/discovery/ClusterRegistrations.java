@@ -2,7 +2,7 @@ package io.weir.node.discovery;
 
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
-import io.weir.node.cluster.Members;
+import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.HostResolver;
@@ -41,14 +41,12 @@ public final class ClusterRegistrations implements RegistrationService {
     private final Snapshots snapshots;
     private final InstantSource clock;
 
-    private final ActorSystem<?> system;
     private final SharedEntries entries;
     private final OnDemandTask timer;
     private volatile Map<String, List<Endpoint>> live = Map.of();
 
     /** Call before the node joins. */
     public ClusterRegistrations(ActorSystem<?> system, Snapshots snapshots, InstantSource clock) {
-        this.system = system;
         this.snapshots = snapshots;
         this.clock = clock;
         timer = Periodic.onDemand(system, "registrations", TICK, this::tick);
@@ -56,6 +54,7 @@ public final class ClusterRegistrations implements RegistrationService {
         synchronized (this) { // the listener must not run before the field is set
             entries = SharedEntries.start(system, "registrations", this::changed);
         }
+        ExpiredEntries.of(system).watch(entries, this::old);
     }
 
     private void changed(Map<String, String> texts) {
@@ -96,19 +95,14 @@ public final class ClusterRegistrations implements RegistrationService {
                 .filter(now::isBefore)
                 .reduce(now.plus(MAX_SLEEP), BinaryOperator.minBy(Comparator.naturalOrder()));
         timer.wakeAfter(Duration.between(now, next));
-        forgetOld();
         return alone || !caughtUp();
     }
 
-    private void forgetOld() {
-        if (!caughtUp() || !Members.of(system).isCore()) {
-            return;
-        }
-        Instant old = clock.instant().minus(KEPT);
-        entries.forget(known.values().stream()
-                .filter(one -> one.expires().isBefore(old))
+    private List<String> old(Instant now) {
+        return known.values().stream()
+                .filter(one -> one.expires().isBefore(now.minus(KEPT)))
                 .map(ClusterRegistrations::id)
-                .toList());
+                .toList();
     }
 
     private synchronized void apply() {

@@ -4,14 +4,12 @@ import io.weir.config.model.EnumNames;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.Members;
+import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.NodeScope;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.ReplicationResult;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRevocations implements RevocationService {
 
     private static final String SET = "revocations";
-    private static final Duration FORGET_EVERY = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
 
     private final RevocationIndex index;
@@ -39,7 +36,7 @@ public final class ClusterRevocations implements RevocationService {
         Lasting lasting = NodeScope.of(system).keep(Lasting.class, () -> follow(system));
         index = lasting.index();
         entries = lasting.entries();
-        Periodic.start(system, "expired-revocations", FORGET_EVERY, () -> forgetExpired(system));
+        ExpiredEntries.of(system).watch(entries, index::expired);
     }
 
     private static Lasting follow(ActorSystem<?> system) {
@@ -86,13 +83,6 @@ public final class ClusterRevocations implements RevocationService {
                 }
             }
         });
-    }
-
-    /** One node deletes expired entries; the deletions replicate to the others. */
-    private void forgetExpired(ActorSystem<?> system) {
-        if (Members.of(system).leads()) {
-            entries.forget(index.expired(Instant.now()));
-        }
     }
 
     @Override
