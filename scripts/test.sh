@@ -186,7 +186,7 @@ run_soak() {
 }
 
 # run_all_modules MAVEN-ARGUMENT...: Maven would test a module only after those that it uses, and node has the tests that wait most.
-# So one run of Maven tests node, and a second one the other modules beside it. The clusters under faults then get the whole machine.
+# So one run of Maven tests node, and a second one the other modules beside it.
 run_all_modules() {
     # Compiles everything. The one test makes Maven download what it needs for the others.
     maven -T 2 -Dtest=TestKindTest "$@" test || return 1
@@ -197,7 +197,6 @@ run_all_modules() {
     wait $others || status=1
     others=
     cat target/modules.log
-    maven -Pcompiled -Dtest=ProcessFaultsTest "$@" test || status=1
     return $status
 }
 
@@ -261,11 +260,14 @@ run_tests() {
     make_scratch
     tests=passed
     # The modules after a failed test run too. Maven still fails if a test JVM crashes.
-    run_all_modules -Punlinted $mode -Dmaven.test.failure.ignore "-Dweir.test.tmp=$scratch" "$@" || tests=FAILED
-    [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED
+    set -- -Punlinted $mode -Dmaven.test.failure.ignore "-Dweir.test.tmp=$scratch" "$@"
+    run_all_modules "$@" || tests=FAILED
     touch target/tested
     linters=passed
     wait $linting || { linters=FAILED; cat target/lint.log; }
+    # The promises of a cluster under faults include times, so it gets the whole machine.
+    maven -Pcompiled -Dtest=ProcessFaultsTest "$@" test || tests=FAILED
+    [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED
     summarize 30
     printf '\nClusters under faults (node/target/faults):\n'
     awk 'FNR == 1 || /^  Skipped/ { print "  " $0 }' node/target/faults/*/report.txt 2>/dev/null || echo "  none has run"

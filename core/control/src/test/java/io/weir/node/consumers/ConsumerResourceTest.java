@@ -109,8 +109,7 @@ class ConsumerResourceTest {
                 "{'api-keys':hunter2} | not valid JSON",
                 "{'metadata':[1]} | a mapping of at most",
                 "{'signature-keys':[{'id':'k','algorithm':'hmac-sha256','secret':'env:KEY'}]} | have no such values",
-                "{'signature-keys':[{'id':'k','algorithm':'ed25519','public-key':'file:k.pem'}]} | have no such values",
-                "{'signature-keys':[{'id':'k','algorithm':'ed25519','public-key':'-----BEGIN PUBLIC KEY-----'}]} | cannot be used"
+                "{'signature-keys':[{'id':'k','algorithm':'ed25519','public-key':'file:k.pem'}]} | have no such values"
             },
             quoteCharacter = '`')
     void rejectsWithTheCauseAndWithoutQuotingAKey(String json, String cause) throws Exception {

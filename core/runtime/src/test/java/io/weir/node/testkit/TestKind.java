@@ -25,7 +25,11 @@ public enum TestKind {
 
     /** Called by the test kit before it starts such a thing. */
     public void requireTag() {
-        List<String> running = List.of(System.getProperty(PROPERTY, "").split(","));
+        String tags = System.getProperty(PROPERTY);
+        if (tags == null) {
+            return; // a JVM that a test has started, for example in other namespaces
+        }
+        List<String> running = List.of(tags.split(","));
         if (Stream.of(values()).noneMatch(kind -> kind.compareTo(this) >= 0 && running.contains(kind.tag()))) {
             throw new AssertionError("the class of this test needs @Tag(\"" + tag() + "\")");
         }

@@ -53,8 +53,6 @@ class VersionResourceTest {
                     .forEach(node.usage.forLoop());
             node.usage.handOver().toCompletableFuture().join();
         }
-        admin.close();
-        admin = AdminClient.of(node);
         TrafficService.Traffic traffic = new TrafficService.Traffic(
                 List.of(
                         new TrafficService.NodeTraffic(
@@ -74,6 +72,8 @@ class VersionResourceTest {
                                         "shop/v1", Kind.CONSUMER, "acme", 10, 20, 30, NOON.plusSeconds(60))))),
                 List.of("node-3"));
         node.provide(TrafficService.class, () -> CompletableFuture.completedFuture(traffic));
+        admin.close();
+        admin = AdminClient.of(node);
 
         HttpResponse<String> response = admin.get("/v1/apis/shop/versions");
 
