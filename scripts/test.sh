@@ -202,11 +202,11 @@ run_all_modules() {
 
 run_tests() {
     case ${1:-} in
+    [!-]*) run_fast_tests "$@" ;;
     --fast)
         shift
         run_fast_tests "$@"
         ;;
-    [!-]*) run_fast_tests "$@" ;;
     --faults)
         shift
         run_faults "$@"

@@ -52,7 +52,7 @@ public final class AuthFilters {
     private final Filter dropIdentity;
     private final boolean deniesWithoutRule;
 
-    public AuthFilters(CoreGateway gateway, AuthPorts ports, AuthenticationState authentication) {
+    AuthFilters(CoreGateway gateway, AuthPorts ports, AuthenticationState authentication) {
         GatewayConfig document = gateway.configuration();
         this.gateway = gateway;
         this.ports = ports;
@@ -76,7 +76,7 @@ public final class AuthFilters {
         return new ClientSecrets(consumers, ports.revocations(), authentication.guesses(limit, ""));
     }
 
-    public ConsumerIndex consumers() {
+    ConsumerIndex consumers() {
         return consumers;
     }
 
@@ -92,7 +92,7 @@ public final class AuthFilters {
     }
 
     /** The headers in which the backends of a route with these policies get the identity. */
-    public HeaderName[] identityFields(List<String> names) {
+    HeaderName[] identityFields(List<String> names) {
         return confined(names)
                 .map(policy -> IdentityHeaders.with(identityFields, policy))
                 .orElse(identityFields);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Compiles {@code security-headers} into static response edits, so that no filter is needed. */
-public final class SecurityHeaderEdits {
+final class SecurityHeaderEdits {
     private static final String CSP = SecurityHeader.CONTENT_SECURITY_POLICY.header();
     private static final String FRAME_OPTIONS = "X-Frame-Options";
 
@@ -19,7 +19,7 @@ public final class SecurityHeaderEdits {
     private final List<String> removed;
     private final boolean override;
 
-    public SecurityHeaderEdits(SecurityHeaders policy) {
+    SecurityHeaderEdits(SecurityHeaders policy) {
         override = policy.override();
         removed = new ArrayList<>(policy.remove());
         policy.values().forEach((field, value) -> fields.put(field.header(), value));
@@ -49,12 +49,12 @@ public final class SecurityHeaderEdits {
     }
 
     /** Edits for every response. Browsers enforce all content security policies, so adding one never weakens another. */
-    public FieldEdits edits() {
+    FieldEdits edits() {
         return override ? new FieldEdits(fields, beside, removed) : new FieldEdits(Map.of(), Map.of(), removed);
     }
 
     /** Headers added only if the response lacks them. */
-    public Map<String, String> missing() {
+    Map<String, String> missing() {
         if (override) {
             return Map.of();
         }

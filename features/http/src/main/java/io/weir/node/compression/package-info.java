@@ -1,4 +1,4 @@
-/** Streaming compression of responses, and decompression of requests and responses. Start with {@code CompressFilter}. */
+/** Streaming compression of responses, and decompression of requests. Start with {@code CompressFilter}. */
 @NullMarked
 package io.weir.node.compression;
 

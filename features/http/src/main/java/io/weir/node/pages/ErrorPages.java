@@ -12,12 +12,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The error pages of one configuration, each loaded once. Confined to the thread that compiles it. */
-public final class ErrorPages {
+final class ErrorPages {
     private final Map<String, List<Page>> byListener = new HashMap<>();
     private final Map<String, ErrorPagesFilter> byPolicy = new HashMap<>();
     private final ConfigFiles files;
 
-    public ErrorPages(CoreGateway gateway) {
+    ErrorPages(CoreGateway gateway) {
         files = gateway.files();
         for (Listener listener : gateway.configuration().listeners()) {
             for (Policy.Errors policy : gateway.policies(listener.policies(), Policy.Errors.class)) {
@@ -28,13 +28,14 @@ public final class ErrorPages {
         }
     }
 
-    public ErrorPagesFilter of(Policy.Errors policy) {
+    ErrorPagesFilter of(Policy.Errors policy) {
         return byPolicy.computeIfAbsent(
                 policy.name(), name -> new ErrorPagesFilter(ErrorPagesFilter.loaded(policy, files), byListener));
     }
 
     /** Null if no listener has error pages. */
-    public @Nullable ErrorPagesFilter ofListeners() {
+    @Nullable
+    ErrorPagesFilter ofListeners() {
         return byListener.isEmpty() ? null : new ErrorPagesFilter(List.of(), byListener);
     }
 }

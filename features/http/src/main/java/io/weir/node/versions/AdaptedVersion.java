@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
  * @param maxBytes larger JSON bodies are rejected
  * @param smallBytes larger bodies are adapted on workers, to keep the event loop free
  */
-public record AdaptedVersion(
+record AdaptedVersion(
         AdaptationChain chain, VersionNaming naming, List<HeaderName> fieldsRead, int maxBytes, int smallBytes) {
     /** Guards against bodies whose processing time is out of proportion to their size. */
     static final JsonLimits LIMITS = new JsonLimits(100, 100_000, 1_000_000, Integer.MAX_VALUE, 10_000, false);
@@ -39,7 +39,7 @@ public record AdaptedVersion(
      * @param version one of the api's, an adaptation
      * @throws io.weir.policy.api.StagingException when an example in a file does not hold
      */
-    public static AdaptedVersion of(Api api, Api.Version version, ConfigFiles files) {
+    static AdaptedVersion of(Api api, Api.Version version, ConfigFiles files) {
         verifyExamples(version, files);
         List<Api.Version> versions = api.chain(version);
         List<Adaptation> adaptations = versions.stream()
@@ -66,12 +66,12 @@ public record AdaptedVersion(
     }
 
     /** @param workers where large bodies are adapted */
-    public Filter filter(BoundedWork workers) {
+    Filter filter(BoundedWork workers) {
         return new AdaptFilter(this, workers);
     }
 
     /** Shared by all versions of a configuration. */
-    public static BoundedWork workers(Executor workers) {
+    static BoundedWork workers(Executor workers) {
         return new BoundedWork(workers, PARALLEL, WAITING);
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes the events of stored and of configured consumers, and of keys that are about to expire. */
 public final class ConsumerWatch implements ConsumerStore.Observer {
     /** Part of the stored format: the consumer's name, by the end of a key in Unix seconds and its hash. */
-    public static final String EXPIRIES = Change.UNFOLLOWED + "key-expiries";
+    static final String EXPIRIES = Change.UNFOLLOWED + "key-expiries";
 
     private static final Duration NOTICE = Duration.ofDays(7);
     private static final String EXPIRING = "key.expiring";
