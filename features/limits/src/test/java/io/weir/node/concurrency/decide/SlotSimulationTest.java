@@ -184,6 +184,42 @@ class SlotSimulationTest {
         });
     }
 
+    /** The requests outlast the margin of a lease, so only the claims of their nodes keep them counted. */
+    @ParameterizedTest
+    @ValueSource(strings = {"freeze", "crash", "replacement"})
+    void longRequestsOfHealthyNodesCountThroughFaultsOfTheCoreNodes(String fault) {
+        Seeds.ofCommit(Scale.of(20, 600)).forEach(seed -> {
+            SlotWorld world = new SlotWorld(seed, 3, 5, limit(4, 10));
+            world.nodes.forEach(node -> node.logic.majority(true, node.nanos()));
+            world.serviceMillis = () -> 700;
+            world.maxDelayMillis = seed % 2 == 0 ? 150 : 5;
+            world.load(0, 24_000, 10, () -> 5 + world.random.nextInt(3), () -> 0);
+            for (int core = 0; core < 2; core++) {
+                Node node = world.nodes.get(core);
+                double at = 2000 + 8000 * core + 1000 * world.random.nextDouble();
+                switch (fault) {
+                    case "freeze" ->
+                        world.after(at, () -> node.frozenUntil = world.now() + 4000 * world.random.nextDouble());
+                    case "crash" -> {
+                        world.after(at, node::kill);
+                        world.changeCores(at + 2000, core + 1, core + 2);
+                        world.changeCores(at + 3000, core + 1, core + 2, core + 3);
+                    }
+                    default -> {
+                        world.changeCores(at, core, core + 1, core + 2, core + 3);
+                        world.after(at + 1000, () -> leave(node, node.index + 1));
+                        world.changeCores(at + 1000, core + 1, core + 2, core + 3);
+                        world.after(at + 2000, node::kill);
+                    }
+                }
+            }
+            world.runUntil(30_000);
+
+            assertThat(world.peak).isEqualTo(4);
+            assertThat(world.inUse(20_000, 24_000)).isGreaterThan(2);
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void theRunningRequestsOfANodeThatJoinsAgainCountAgain(int removed) {

@@ -180,6 +180,14 @@ final class SlotWorld {
         nodes.forEach(node -> node.logic.members(ids, ids, cores + edges));
     }
 
+    /** Each node learns of the new core nodes within a second. */
+    void changeCores(double at, int... cores) {
+        List<String> ids = IntStream.of(cores).mapToObj(String::valueOf).toList();
+        for (Node node : nodes) {
+            node.run(at - now() + 1000 * random.nextDouble(), () -> node.logic.members(ids, ids, nodes.size()));
+        }
+    }
+
     private void work() {
         while (busy < workers && !backlog.isEmpty()) {
             Request next = backlog.remove();
