@@ -11,6 +11,7 @@ import io.weir.config.model.Route.Action;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
 import io.weir.config.model.Upstream;
+import io.weir.config.model.Webhook;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.state.Callers;
@@ -76,6 +77,9 @@ final class FilterChain implements CoreModule.CoreGateway {
                 route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
         PolicyModule.all().forEach(module -> module.addFilters(factories, this));
         document.policies().forEach(policy -> factories.require(policy.getClass()));
+        if (!document.webhooks().isEmpty()) {
+            factories.require(Webhook.class);
+        }
     }
 
     /** Null if no listener has error pages. */

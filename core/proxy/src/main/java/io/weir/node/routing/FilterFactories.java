@@ -14,6 +14,7 @@ import io.weir.node.state.UpstreamCredentials;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
+import io.weir.policy.api.StagingException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -178,8 +179,9 @@ final class FilterFactories implements CoreModule.CoreFilters {
         }
     }
 
-    private static IllegalStateException unserved(Class<?> type) {
-        return new IllegalStateException("no module serves " + type);
+    private static StagingException unserved(Class<?> type) {
+        return new StagingException(
+                "the configuration needs " + type.getSimpleName() + ", and no feature of this build of Weir has it");
     }
 
     List<Filter> filters(RouteFilters route) {

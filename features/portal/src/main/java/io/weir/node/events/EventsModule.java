@@ -1,5 +1,6 @@
 package io.weir.node.events;
 
+import io.weir.config.model.Webhook;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
@@ -41,6 +42,11 @@ public final class EventsModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
         node.get(ClusterEvents.class).start(node.get(ConfigControl.class)::isCurrent);
+    }
+
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        filters.serves(Webhook.class);
     }
 
     @Override
