@@ -43,7 +43,7 @@ public record Plan(
         plans.forEach(plan -> allowances.put(plan.name, plan.allowance));
         return new Policy.RateLimit(
                 POLICY,
-                List.of(new RequestKey(RequestKey.Kind.CONSUMER, "")),
+                RequestKey.BY_CONSUMER,
                 Policy.Allowance.of(0, 0),
                 Policy.WhenOwnerLost.SHARE,
                 allowances,

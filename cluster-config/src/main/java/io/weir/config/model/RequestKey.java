@@ -1,8 +1,10 @@
 package io.weir.config.model;
 
+import java.util.List;
+
 /**
  * The request attribute used as a key: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
- * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME} , {@code route} (one key for each route) or {@code all} (one key for all routes). Limits also take {@code mcp-method} and
+ * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME}, {@code route} (one key for each route) or {@code all} (one key for all routes). Limits also take {@code mcp-method} and
  * {@code mcp-tool}, with or without a name, and then apply only to the requests that have such a method or tool.
  *
  * @param name the header, cookie, parameter, claim, method or tool; empty for other kinds
@@ -21,6 +23,13 @@ public record RequestKey(Kind kind, String name) {
         MCP_TOOL,
         ALL
     }
+
+    public static final RequestKey CONSUMER = new RequestKey(Kind.CONSUMER, "");
+    public static final RequestKey ADDRESS = new RequestKey(Kind.ADDRESS, "");
+    public static final RequestKey ROUTE = new RequestKey(Kind.ROUTE, "");
+
+    /** The keys of a limit or budget that each consumer has once. */
+    public static final List<RequestKey> BY_CONSUMER = List.of(CONSUMER);
 
     /** The value of the key {@code all}. */
     public static final String EVERYTHING = "all";

@@ -67,7 +67,7 @@ public final class RateLimitReader {
         } else if (Set.copyOf(keys).size() < keys.size()) {
             fields.mistake("key", "has a part twice", "each part once");
         }
-        return keys.isEmpty() ? List.of(new RequestKey(RequestKey.Kind.ROUTE, "")) : keys;
+        return keys.isEmpty() ? List.of(RequestKey.ROUTE) : keys;
     }
 
     private static Policy.Cost cost(MappingReader fields) {

@@ -260,11 +260,11 @@ public final class ValueParsers {
         int colon = text.indexOf(':');
         if (colon < 0) {
             return switch (text) {
-                case "consumer" -> Optional.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
-                case "address" -> Optional.of(new RequestKey(RequestKey.Kind.ADDRESS, ""));
+                case "consumer" -> Optional.of(RequestKey.CONSUMER);
+                case "address" -> Optional.of(RequestKey.ADDRESS);
                 case "mcp-method" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_METHOD, ""));
                 case "mcp-tool" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_TOOL, ""));
-                case "route" -> Optional.of(new RequestKey(RequestKey.Kind.ROUTE, ""));
+                case "route" -> Optional.of(RequestKey.ROUTE);
                 case "all" -> Optional.of(new RequestKey(RequestKey.Kind.ALL, ""));
                 default -> Optional.empty();
             };

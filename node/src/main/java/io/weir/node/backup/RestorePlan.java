@@ -104,7 +104,8 @@ final class RestorePlan {
             }
         }
         if (others > 0 && !ONLY_ADDED.contains(set)) {
-            undoneOther.add("reset " + count(others, "entry", "entries") + " of " + set.replace(Change.UNFOLLOWED, ""));
+            undoneOther.add("reset " + others + (others == 1 ? " entry" : " entries") + " of "
+                    + set.replace(Change.UNFOLLOWED, ""));
         }
     }
 
@@ -140,10 +141,6 @@ final class RestorePlan {
         }
     }
 
-    private static String count(long count, String one, String several) {
-        return count + " " + (count == 1 ? one : several);
-    }
-
     private static Set<String> union(Map<String, ?> one, Map<String, ?> other) {
         Set<String> keys = new TreeSet<>(one.keySet());
         keys.addAll(other.keySet());
@@ -151,6 +148,6 @@ final class RestorePlan {
     }
 
     private static boolean isTransient(String set) {
-        return TRANSIENT.contains(set) || BackupRules.all().anyMatch(rules -> rules.isTransient(set));
+        return TRANSIENT.contains(set) || BackupRules.ALL.stream().anyMatch(rules -> rules.isTransient(set));
     }
 }

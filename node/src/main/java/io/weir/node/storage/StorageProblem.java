@@ -20,7 +20,7 @@ record StorageProblem(String node, Kind kind, String text) {
 
     Finding finding() {
         boolean critical = kind == Kind.WAITING || kind == Kind.DAMAGED || kind == Kind.DIFFERENT;
-        return new Finding(critical ? "critical" : "warning", "node", node, text, "", "");
+        return new Finding(critical ? Finding.CRITICAL : Finding.WARNING, "node", node, text, "", "");
     }
 
     /** Those of a core node, and of the voters that wait beside it: they are no members, and cannot report their own. */

@@ -1,5 +1,6 @@
 package io.weir.protocol.admin;
 
+import io.weir.protocol.admin.StatusReport.Finding;
 import java.util.List;
 
 /** {@code GET /v1/backups} */
@@ -22,20 +23,20 @@ public record BackupsReport(List<Schedule> backups) {
             String problem) {}
 
     /** For the status. */
-    public List<StatusReport.Finding> findings() {
+    public List<Finding> findings() {
         return backups.stream()
                 .filter(backup -> backup.overdue() || !backup.problem().isEmpty())
                 .map(BackupsReport::finding)
                 .toList();
     }
 
-    private static StatusReport.Finding finding(Schedule backup) {
+    private static Finding finding(Schedule backup) {
         if (!backup.overdue()) {
-            return new StatusReport.Finding("warning", "backup", backup.name(), backup.problem(), "", "");
+            return new Finding(Finding.WARNING, "backup", backup.name(), backup.problem(), "", "");
         }
         String text =
                 "overdue: " + (backup.last().isEmpty() ? "none was written" : "the last one is of " + backup.last())
                         + (backup.problem().isEmpty() ? "" : "; it " + backup.problem());
-        return new StatusReport.Finding("critical", "backup", backup.name(), text, backup.due(), "");
+        return new Finding(Finding.CRITICAL, "backup", backup.name(), text, backup.due(), "");
     }
 }

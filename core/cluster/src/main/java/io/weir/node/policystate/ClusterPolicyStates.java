@@ -82,7 +82,7 @@ public final class ClusterPolicyStates implements PolicyStates {
             require(
                     perSecond > 0 && perSecond <= 1e9 && burst >= 1 && burst <= 1e9,
                     "a rate above 0, and a burst of at least 1; each at most a billion");
-            RequestKey unused = new RequestKey(RequestKey.Kind.ROUTE, "");
+            RequestKey unused = RequestKey.ROUTE;
             Limiter limiter =
                     limiters.of(new Policy.RateLimit(policy, unused, perSecond, burst, Policy.WhenOwnerLost.SHARE));
             return key -> take(limiter, key.getBytes(StandardCharsets.UTF_8));

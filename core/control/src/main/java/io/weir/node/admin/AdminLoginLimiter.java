@@ -20,11 +20,7 @@ import java.util.concurrent.Executor;
 final class AdminLoginLimiter {
     /** The name cannot collide with that of a configured policy. */
     private static final Policy.RateLimit LIMIT = new Policy.RateLimit(
-            "wrong credentials for the admin API",
-            new RequestKey(RequestKey.Kind.ADDRESS, ""),
-            0.5,
-            20,
-            Policy.WhenOwnerLost.SHARE);
+            "wrong credentials for the admin API", RequestKey.ADDRESS, 0.5, 20, Policy.WhenOwnerLost.SHARE);
 
     private static final long MIN_NANOS = 1_000_000_000L;
     private static final int MAX_ADDRESSES = 10_000;

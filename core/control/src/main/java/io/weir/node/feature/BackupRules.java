@@ -4,7 +4,6 @@ import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** How backups treat the tables and sets that a module keeps in the log. Pure, since a backup is verified without a cluster. */
 public interface BackupRules {
@@ -16,13 +15,15 @@ public interface BackupRules {
         LEFT_OUT
     }
 
-    static Stream<BackupRules> all() {
-        return NodeModule.all().stream().flatMap(module -> module.backupRules().stream());
-    }
+    /** Those of all modules. */
+    List<BackupRules> ALL = NodeModule.all().stream()
+            .flatMap(module -> module.backupRules().stream())
+            .toList();
 
     /** Those of the module that has the table, if they handle it in this way. */
     static Optional<BackupRules> of(String table, Handling handling) {
-        return all().filter(rules -> rules.handling(table).equals(Optional.of(handling)))
+        return ALL.stream()
+                .filter(rules -> rules.handling(table).equals(Optional.of(handling)))
                 .findFirst();
     }
 

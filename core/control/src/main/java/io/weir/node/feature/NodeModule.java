@@ -28,7 +28,7 @@ public interface NodeModule extends CoreModule {
     /** The node follows the cluster's configuration, and has a {@link ConfigService}. */
     default void open(NodeContext node) {}
 
-    /** Adds admin resources, findings for {@code weir status}, and checks of changes. Only reads services, so that tests can fake them. */
+    /** Adds admin resources, findings for {@code weir status}, and checks of changes. It starts nothing, so that tests can call it with fake services. */
     default void addAdmin(AdminParts admin) {}
 
     /** Without them, a backup has all sets of the module, and its tables cannot be restored. */

@@ -58,6 +58,10 @@ public interface CoreModule extends PolicyModule {
 
         /** The policies with these names that have the type. */
         <P extends Policy> List<P> policies(List<String> names, Class<P> type);
+
+        default <P extends Policy> Optional<P> firstPolicy(List<String> names, Class<P> type) {
+            return policies(names, type).stream().findFirst();
+        }
     }
 
     interface CoreFilters extends Filters {

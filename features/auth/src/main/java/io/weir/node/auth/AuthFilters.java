@@ -134,8 +134,7 @@ public final class AuthFilters {
 
     AuthorizeFilter authorize(Policy.Authorize policy, CoreRoute route) {
         AccessCondition decision = decisions.computeIfAbsent(policy.name(), name -> AccessCondition.of(policy.rule()));
-        Optional<Policy.Authenticate> who = gateway.policies(route.policies(), Policy.Authenticate.class).stream()
-                .findFirst();
+        Optional<Policy.Authenticate> who = gateway.firstPolicy(route.policies(), Policy.Authenticate.class);
         return authorize.computeIfAbsent(
                 List.of(policy.name(), who.map(Policy::name).orElse("")),
                 name -> new AuthorizeFilter(decision, who.map(this::authenticator), identityFields(route.policies())));
@@ -164,9 +163,8 @@ public final class AuthFilters {
         if (asked.isEmpty()) {
             return Optional.empty();
         }
-        Policy.Authenticate own = gateway.policies(route.policies(), Policy.Authenticate.class).stream()
-                .findFirst()
-                .orElse(null);
+        Policy.Authenticate own =
+                gateway.firstPolicy(route.policies(), Policy.Authenticate.class).orElse(null);
         Set<String> key = new LinkedHashSet<>(asked);
         key.add(own == null ? "" : "own " + own.name());
         Optional<Filter> known = withholding.get(key);

@@ -66,7 +66,7 @@ final class FailedLoginLimiter {
             made[i] = limiters.of(new Policy.RateLimit(
                     // Cannot clash with a configured policy name.
                     "wrong credentials by " + COUNTED[i] + ", " + terms.failures() + " in " + terms.per() + scope,
-                    new RequestKey(RequestKey.Kind.ADDRESS, ""),
+                    RequestKey.ADDRESS,
                     rate * times,
                     (long) terms.failures() * times,
                     Policy.WhenOwnerLost.SHARE));

@@ -87,8 +87,7 @@ public final class IssuerModule implements NodeModule {
     /** Adds documents for the clients that can reach the endpoint, whatever headers and methods its route requires. */
     private record Documents(CoreFilters filters, CoreGateway gateway) {
         void add(String name, Function<TokenEndpoint, String> path, BiFunction<TokenEndpoint, Match, Filter> filter) {
-            filters.besideRoutes((match, names) -> gateway.policies(names, TokenEndpoint.class).stream()
-                    .findFirst()
+            filters.besideRoutes((match, names) -> gateway.firstPolicy(names, TokenEndpoint.class)
                     .map(endpoint ->
                             new SideRoute(name, match.beside(path.apply(endpoint)), filter.apply(endpoint, match))));
         }

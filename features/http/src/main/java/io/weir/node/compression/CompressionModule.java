@@ -36,8 +36,7 @@ public final class CompressionModule implements CoreModule {
         filters.perPolicy(Stage.DECOMPRESS, CodingPolicy.Decompress.class, DecompressFilter::new);
         filters.perPolicy(Stage.COMPRESS, CodingPolicy.Compress.class, CompressFilter::new);
         filters.target((route, action) -> action instanceof Route.Action.Respond fixed
-                ? gateway.policies(route.policies(), CodingPolicy.Compress.class).stream()
-                        .findFirst()
+                ? gateway.firstPolicy(route.policies(), CodingPolicy.Compress.class)
                         .flatMap(policy -> CompressFilter.FixedResponseFilter.of(policy, fixed))
                 : Optional.empty());
     }

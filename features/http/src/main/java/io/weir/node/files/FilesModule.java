@@ -11,8 +11,7 @@ public final class FilesModule implements CoreModule {
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         filters.serves(StaticFiles.class);
         filters.target((route, fallback) -> route.files().map(folder -> {
-            CompressFilter compress = gateway.policies(route.policies(), CodingPolicy.Compress.class).stream()
-                    .findFirst()
+            CompressFilter compress = gateway.firstPolicy(route.policies(), CodingPolicy.Compress.class)
                     .map(CompressFilter::new)
                     .orElse(null);
             return new FilesFilter(gateway.files().path(folder.root()), folder, fallback, compress);

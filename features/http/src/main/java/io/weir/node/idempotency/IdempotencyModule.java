@@ -52,7 +52,7 @@ public final class IdempotencyModule implements PolicyModule {
                 fields.flag("required", false),
                 methods(fields),
                 fields.value("scope", ValueParsers::requestKey, ValueParsers.KEY)
-                        .orElse(new RequestKey(RequestKey.Kind.CONSUMER, "")),
+                        .orElse(RequestKey.CONSUMER),
                 duration(fields, "lifetime", Duration.ofDays(1), Duration.ofMinutes(1), Duration.ofDays(90), "90d"),
                 duration(fields, "wait", Duration.ZERO, Duration.ZERO, Duration.ofMinutes(5), "5m"),
                 (int) fields.size("max-request", 1 << 20, 1 << 10, 64 << 20),

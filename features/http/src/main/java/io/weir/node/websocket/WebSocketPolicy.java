@@ -12,11 +12,8 @@ import java.time.Duration;
  * @param lifetime counted from the 101 response; {@link Duration#ZERO} for unlimited
  */
 public record WebSocketPolicy(String name, boolean allowed, Duration idle, Duration lifetime) implements Policy {
-    /** The default idle timeout. */
-    public static final Duration IDLE = CoreContext.TUNNEL_IDLE;
-
     /** Rejects all upgrades. */
     public static WebSocketPolicy none(String name) {
-        return new WebSocketPolicy(name, false, IDLE, Duration.ZERO);
+        return new WebSocketPolicy(name, false, CoreContext.TUNNEL_IDLE, Duration.ZERO);
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.websocket;
 
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.SyntaxNode;
+import io.weir.node.state.CoreContext;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -27,7 +28,7 @@ final class WebSocketPolicyReader {
         WebSocketPolicy policy = new WebSocketPolicy(
                 name,
                 true,
-                fields.duration("idle", WebSocketPolicy.IDLE, MIN_IDLE),
+                fields.duration("idle", CoreContext.TUNNEL_IDLE, MIN_IDLE),
                 fields.duration("lifetime", Duration.ZERO, Duration.ZERO));
         fields.end();
         return policy;

@@ -3,6 +3,7 @@ package io.weir.node.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.state.CoreContext;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +54,7 @@ class WebSocketMistakesTest {
                 .policies();
         assertThat(policies)
                 .containsExactly(
-                        new WebSocketPolicy("a", true, WebSocketPolicy.IDLE, Duration.ofDays(1)),
+                        new WebSocketPolicy("a", true, CoreContext.TUNNEL_IDLE, Duration.ofDays(1)),
                         WebSocketPolicy.none("b"));
     }
 }

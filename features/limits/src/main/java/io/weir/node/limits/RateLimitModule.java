@@ -31,7 +31,6 @@ import java.util.function.BiFunction;
 
 /** The policy {@code rate-limit}. */
 public final class RateLimitModule implements NodeModule {
-    private static final List<RequestKey> BY_CONSUMER = List.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
 
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -105,7 +104,7 @@ public final class RateLimitModule implements NodeModule {
         admin.changes().addCounts((consumer, config) -> config.policies().stream()
                 .filter(Policy.RateLimit.class::isInstance)
                 .map(Policy.RateLimit.class::cast)
-                .filter(limit -> limit.keys().equals(BY_CONSUMER))
+                .filter(limit -> limit.keys().equals(RequestKey.BY_CONSUMER))
                 .map(limit -> limit.forPlan(consumer.plan().orElse("")))
                 .filter(limit -> limit.allowance().quota().isPresent())
                 .map(limit -> limits.limit(limit, consumer.key().getBytes(StandardCharsets.UTF_8), consumer.name())

@@ -33,8 +33,7 @@ import java.util.stream.Stream;
 
 /** The policy {@code budget}. */
 public final class BudgetModule implements NodeModule {
-    private static final List<RequestKey> BY_ROUTE = List.of(new RequestKey(RequestKey.Kind.ROUTE, ""));
-    private static final List<RequestKey> BY_CONSUMER = List.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
+    private static final List<RequestKey> BY_ROUTE = List.of(RequestKey.ROUTE);
 
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -161,7 +160,7 @@ public final class BudgetModule implements NodeModule {
                             config.policies().stream()
                                     .filter(BudgetPolicy.class::isInstance)
                                     .map(BudgetPolicy.class::cast))
-                    .filter(budget -> budget.keys().equals(BY_CONSUMER))
+                    .filter(budget -> budget.keys().equals(RequestKey.BY_CONSUMER))
                     .map(budget ->
                             budgets.view(budget, key, consumer.name(), plan).thenApply(BudgetModule::ofBudget));
         });

@@ -35,7 +35,7 @@ final class BudgetReader {
                     "a prepaid balance, or an amount for a period");
         }
         Map<String, Long> plans = plans(fields);
-        if (!plans.isEmpty() && !keys.contains(new RequestKey(RequestKey.Kind.CONSUMER, ""))) {
+        if (!plans.isEmpty() && !keys.contains(RequestKey.CONSUMER)) {
             fields.mistake("plans", "needs a budget for each consumer", "key: consumer");
         }
         BudgetPolicy policy = new BudgetPolicy(

@@ -31,7 +31,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** {@code /v1/budgets}: what is left for a key, and top-ups. */
 final class BudgetResource implements AdminExtension {
     private static final String KEY = "a consumer, an address, … depending on the policy's key";
-    private static final List<RequestKey> BY_CONSUMER = List.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
 
     private final ConfigService config;
     private final Budgets budgets;
@@ -59,7 +58,7 @@ final class BudgetResource implements AdminExtension {
         String key = call.requiredQuery("key", KEY);
         List<BudgetPolicy> policies = call.query("policy")
                 .map(name -> List.of(named(name, key)))
-                .orElseGet(() -> all(key).filter(policy -> policy.keys().equals(BY_CONSUMER))
+                .orElseGet(() -> all(key).filter(policy -> policy.keys().equals(RequestKey.BY_CONSUMER))
                         .toList());
         List<CompletableFuture<SpendReport.Budget>> views = policies.stream()
                 .map(policy -> view(policy, key).toCompletableFuture())
@@ -101,7 +100,7 @@ final class BudgetResource implements AdminExtension {
 
     private CompletionStage<SpendReport.Budget> view(BudgetPolicy policy, String key) {
         List<Consumer> consumers = consumers(key);
-        int at = policy.keys().indexOf(BY_CONSUMER.get(0));
+        int at = policy.keys().indexOf(RequestKey.CONSUMER);
         String[] parts = key.split(",", policy.keys().size());
         String plan = consumers.stream()
                 .filter(consumer ->

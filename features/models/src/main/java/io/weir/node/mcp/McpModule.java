@@ -46,7 +46,7 @@ public final class McpModule implements CoreModule {
                 Stage.PROTECT,
                 McpPolicy.class,
                 (policy, route) -> new McpOriginFilter(
-                        first(gateway, route.policies(), BrowserPolicy.Cors.class)
+                        gateway.firstPolicy(route.policies(), BrowserPolicy.Cors.class)
                                 .map(CorsRules::new),
                         !route.hosts().isEmpty(),
                         ResourceMetadata.of(policy, gateway.policies(route.policies(), Policy.class))));
@@ -55,23 +55,18 @@ public final class McpModule implements CoreModule {
                 McpPolicy.class,
                 policy -> new McpFilter(policy.maxBytes(), workers, gateway.service(Spending.class)));
         filters.optional(Stage.MCP_TOOLS, route -> toolLists(gateway, route, workers));
-        filters.besideRoutes((match, names) -> first(gateway, names, McpPolicy.class)
+        filters.besideRoutes((match, names) -> gateway.firstPolicy(names, McpPolicy.class)
                 .flatMap(policy -> ResourceMetadata.of(policy, gateway.policies(names, Policy.class)))
                 .map(metadata -> new SideRoute("resource-metadata", metadata.beside(match), metadata)));
     }
 
     /** Without a rule on the call, a caller who gets the list may use all of it. */
     private static Optional<Filter> toolLists(CoreGateway gateway, CoreRoute route, BoundedWork workers) {
-        return first(gateway, route.policies(), McpPolicy.class)
+        return gateway.firstPolicy(route.policies(), McpPolicy.class)
                 .filter(policy -> gateway.policies(route.policies(), Policy.Authorize.class).stream()
                         .anyMatch(authorize -> authorize.rule().requiresMcp()))
                 .map(policy -> new ToolListFilter(
                         gateway.service(AuthFilters.class).mcpAccess(route), policy.maxBytes(), workers));
-    }
-
-    private static <P extends Policy> Optional<P> first(CoreGateway gateway, List<String> names, Class<P> type) {
-        List<P> found = gateway.policies(names, type);
-        return found.isEmpty() ? Optional.empty() : Optional.of(found.get(0));
     }
 
     private static void check(McpPolicy policy, PolicyKind.RouteCheck route) {

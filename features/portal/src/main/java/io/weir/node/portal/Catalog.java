@@ -33,7 +33,6 @@ import java.util.stream.Stream;
 
 /** What the plans of one revision open and count. Thread-safe. */
 final class Catalog {
-    private static final List<RequestKey> BY_CONSUMER = List.of(new RequestKey(RequestKey.Kind.CONSUMER, ""));
 
     private final GatewayConfig configuration;
     private final List<Entry> entries = new ArrayList<>();
@@ -206,7 +205,7 @@ final class Catalog {
     /** That of the plan, and those that its routes have for each consumer. */
     List<Policy.RateLimit> quotas(String plan) {
         return policies(plan, Policy.RateLimit.class)
-                .filter(limit -> limit.keys().equals(BY_CONSUMER) && !limit.shadow())
+                .filter(limit -> limit.keys().equals(RequestKey.BY_CONSUMER) && !limit.shadow())
                 .map(limit -> limit.forPlan(plan))
                 .filter(limit -> limit.allowance().quota().isPresent())
                 .toList();
@@ -217,7 +216,7 @@ final class Catalog {
         return Stream.concat(
                         plan(plan).flatMap(BudgetPolicy::of).stream(),
                         policies(plan, BudgetPolicy.class)
-                                .filter(budget -> budget.keys().equals(BY_CONSUMER)))
+                                .filter(budget -> budget.keys().equals(RequestKey.BY_CONSUMER)))
                 .toList();
     }
 
