@@ -314,7 +314,7 @@
     </profile>
     <profile>
       <!-- The module node overrides it. -->
-      <id>only-node</id>
+      <id>node-clusters</id>
       <properties><skipTests>true</skipTests></properties>
     </profile>
   </profiles>

@@ -186,14 +186,14 @@ run_soak() {
 }
 
 # run_all_modules MAVEN-ARGUMENT...: Maven would test a module only after those that it uses, and node has the tests that wait most.
-# So one run of Maven tests node, and a second one the other modules beside it.
+# So one run of Maven has node's tests with clusters and processes, and a second one all other tests beside it.
 run_all_modules() {
     # Compiles everything. The one test makes Maven download what it needs for the others.
     maven -T 2 -Dtest=TestKindTest "$@" test || return 1
-    maven -Pcompiled -pl '!node' "$@" test >target/modules.log 2>&1 &
+    maven -Pcompiled,all-others -Dweir.faults.phase=none "$@" test >target/modules.log 2>&1 &
     others=$!
     status=0
-    maven -Pcompiled,only-node -Dweir.faults.phase=none "$@" test || status=1
+    maven -Pcompiled,node-clusters -Dweir.faults.phase=none "$@" test || status=1
     wait $others || status=1
     others=
     cat target/modules.log
@@ -261,12 +261,17 @@ run_tests() {
     tests=passed
     # The modules after a failed test run too. Maven still fails if a test JVM crashes.
     set -- -Punlinted $mode -Dmaven.test.failure.ignore "-Dweir.test.tmp=$scratch" "$@"
-    run_all_modules "$@" || tests=FAILED
+    case " $* " in *" -Dtest="*) chosen=yes ;; *) chosen= ;; esac
+    if [ -n "$chosen" ]; then
+        maven "$@" test || tests=FAILED
+    else
+        run_all_modules "$@" || tests=FAILED
+    fi
     touch target/tested
     linters=passed
     wait $linting || { linters=FAILED; cat target/lint.log; }
     # The promises of a cluster under faults include times, so it gets the whole machine.
-    maven -Pcompiled -Dtest=ProcessFaultsTest "$@" test || tests=FAILED
+    [ -n "$chosen" ] || maven -Pcompiled -Dtest=ProcessFaultsTest "$@" test || tests=FAILED
     [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED
     summarize 30
     printf '\nClusters under faults (node/target/faults):\n'
