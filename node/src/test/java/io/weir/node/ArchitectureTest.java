@@ -33,6 +33,10 @@ final class ArchitectureTest {
     /** Only a message between nodes is left there, because its name is on the wire. */
     private static final String WIRE = NODE + "control.session";
 
+    private static final String[] FOUNDATION = {
+        STATE, NODE + "support..", NODE + "log..", NODE + "cluster..", NODE + "internals..", ADMIN
+    };
+
     @ArchTest
     static final ArchTests actors = ArchTests.in(ActorRules.class);
 
@@ -52,6 +56,14 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule foldersHaveNoCycles =
             slices().matching(NODE + "(*)..").should().beFreeOfCycles();
+
+    /** These folders share their modules with others, such as {@code admin} with {@code usage}. */
+    @ArchTest
+    static final ArchRule theFoundationSeesNoOtherFolder = noClasses()
+            .that()
+            .resideInAnyPackage(FOUNDATION)
+            .should()
+            .dependOnClassesThat(resideInAPackage(NODE + ".").and(resideOutsideOfPackages(FOUNDATION)));
 
     @ArchTest
     static final ArchRule decisionsUseOnlyDecisions = noClasses()

@@ -1,5 +1,7 @@
 package io.weir.config.access;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.change.ChangeEffects;
@@ -7,6 +9,7 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Warnings;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.protocol.admin.AccessReport.Gain;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@NeedsFeature(MODELS)
 class AccessTest {
     private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
     private static final String CUSTOMER = "portal-0123456789abcdef01234567";
@@ -336,6 +340,7 @@ class AccessTest {
             tools: {a: 1}          | tools: {a: 2}          |
             audience: [shop]       | audience: [shop], key-set: b |
             """)
+    @NeedsFeature(PORTAL)
     void whatARouteHandsOutCanBeAGain(String from, String to, @Nullable String route) {
         String before =
                 """

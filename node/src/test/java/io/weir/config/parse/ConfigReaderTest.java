@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Credential;
@@ -16,6 +17,8 @@ import io.weir.config.model.Upstream.Balance;
 import io.weir.config.model.Upstream.Health;
 import io.weir.config.model.Upstream.Retry;
 import io.weir.config.model.Upstream.Sticky;
+import io.weir.node.testkit.NeedsFeature;
+import io.weir.node.testkit.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ConfigReaderTest {
-    private static final Path EXAMPLE = Path.of("../examples/weir.yaml");
+    private static final Path EXAMPLE = Repository.path("examples/weir.yaml");
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HASH")
@@ -62,6 +65,7 @@ class ConfigReaderTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void theExampleDocumentIsValid() throws Exception {
         ParseResult result = ConfigReader.read(Files.readString(EXAMPLE), "weir.yaml");
 

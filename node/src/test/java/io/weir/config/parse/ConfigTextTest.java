@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigText.Secrets;
+import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class ConfigTextTest {
 
     @Test
     void copiesMeanTheSame() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("../examples"))) {
+        try (Stream<Path> files = Files.walk(Repository.path("examples"))) {
             List<Path> all =
                     files.filter(file -> file.toString().endsWith("weir.yaml")).toList();
             assertThat(all).isNotEmpty();

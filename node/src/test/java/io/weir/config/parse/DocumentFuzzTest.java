@@ -2,9 +2,9 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.Repository;
 import io.weir.policy.api.testkit.Scale;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class DocumentFuzzTest {
     @Test
     void whateverIsDoneToADocumentItIsReadOrItsMistakesAreTold() throws Exception {
-        String example = Files.readString(Path.of("../examples/weir.yaml"));
+        String example = Files.readString(Repository.path("examples/weir.yaml"));
         String json = ConfigText.json(example, ConfigText.Secrets.SHOWN);
         for (long seed = 0; seed < Scale.of(500, 10_000); seed++) {
             Random random = new Random(seed);

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The tables of fields in {@code docs}: which page has the row of a field. */
 final class ReferencePages {
-    private static final Path DOCS = Path.of("../docs");
+    private static final Path DOCS = Repository.path("docs");
     private static final String POLICIES = "policies.";
     private static final Map<String, String> SECTIONS = Map.ofEntries(
             Map.entry("alerts", "alerts.md"),
@@ -138,7 +139,7 @@ final class ReferencePages {
 
     /** In the module of the policy, if it has one. */
     private static Path policyPage(String name) throws IOException {
-        try (Stream<Path> modules = Files.list(Path.of("../features"))) {
+        try (Stream<Path> modules = Files.list(Repository.path("features"))) {
             return modules.map(module -> module.resolve("docs/" + name + ".md"))
                     .filter(Files::exists)
                     .findFirst()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
+import io.weir.node.testkit.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The reference pages have every field, and their settings are valid. Their YAML is checked by DocumentationTest. */
 class ReferenceTest {
-    private static final Path SETTINGS = Path.of("../docs/node-settings.md");
+    private static final Path SETTINGS = Repository.path("docs/node-settings.md");
 
     @TempDir
     Path folder;

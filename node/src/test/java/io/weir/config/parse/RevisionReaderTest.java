@@ -1,9 +1,11 @@
 package io.weir.config.parse;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Route;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.policy.api.testkit.Scale;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -82,6 +84,7 @@ class RevisionReaderTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void reusedRoutesKeepTheirTargetsAndFollowThePlans() {
         String portal = "  - { name: shop, match: { path: /shop/** }, policies: [login], portal: { plans: [free] } }\n";
         String text = BEGIN

@@ -1,8 +1,10 @@
 package io.weir.node.admin;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.AuditReport;
@@ -222,6 +224,7 @@ class OpenApiTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void everyResourceIsDescribedAndNothingElse() {
         Set<String> described = new TreeSet<>();
         operations()
@@ -239,6 +242,7 @@ class OpenApiTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void parametersAreThoseThatAreTaken() throws Exception {
         for (Operation operation : operations()) {
             List<String> inBraces = Arrays.stream(operation.path.split("/"))
@@ -304,6 +308,7 @@ class OpenApiTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void whatIsAnsweredHasADescribedStatusAndForm() throws Exception {
         Map<String, String> queries = Map.of(
                 "/v1/limits", "?policy=per-client&key=10.0.0.1",

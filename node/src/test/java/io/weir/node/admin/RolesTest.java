@@ -1,5 +1,7 @@
 package io.weir.node.admin;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
@@ -8,12 +10,12 @@ import io.weir.config.parse.Configuration;
 import io.weir.node.health.FakeHealth;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("wire")
 class RolesTest {
     /** Nobody, or the least role that is let in. */
-    private static final String[] TABLE = {
+    private static final String[] OF_ALL_FEATURES = {
         "GET /health/live: anybody",
         "GET /health/ready: anybody",
         "GET /v1/openapi.json: anybody",
@@ -142,6 +144,11 @@ class RolesTest {
         "POST /v1/certificates/{name}/order: admin",
     };
 
+    private static final List<String> TABLE = Stream.of(OF_ALL_FEATURES)
+            .filter(row -> PORTAL.isInCheckout() || !row.matches(".* /v1/(sign-ups|consumer-events|webhooks).*"))
+            .filter(row -> MODELS.isInCheckout() || !row.contains(" /v1/budgets"))
+            .toList();
+
     private static final List<AdminRole> READERS = List.of(AdminRole.VIEWER, AdminRole.OPERATOR, AdminRole.ADMIN);
 
     private final FakeNode node = new FakeNode();
@@ -159,7 +166,7 @@ class RolesTest {
 
     @Test
     void theTableNamesEveryResourceAndNothingElse() {
-        Set<String> table = Arrays.stream(TABLE).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> table = new TreeSet<>(TABLE);
         Set<String> real = admin.resources().all().stream()
                 .map(resource -> resource.method() + " " + resource.path() + ": "
                         + resource.role().map(AdminRole::word).orElse("anybody"))

@@ -3,6 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.ExampleBackend;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** {@code examples/cache} does what its README says. */
 @Tag("wire")
 class CacheExampleTest {
-    private static final Path FOLDER = Path.of("../examples/cache");
+    private static final Path FOLDER = Repository.path("examples/cache");
     private static ExampleBackend backend;
     private static TestGateway gateway;
 

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.weir.config.parse.ConfigurationSchema;
+import io.weir.node.testkit.NeedsFeature;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
@@ -38,6 +40,7 @@ class ConfigurationSchemaTest {
             .getSchema(ConfigurationSchema.text(), InputFormat.JSON);
 
     @Test
+    @NeedsFeature(PORTAL)
     void acceptsEveryConfigurationInTheDocsAndExamples() throws IOException {
         List<String> rejected = new ArrayList<>();
         int checked = 0;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,7 +17,7 @@ class ContainerFilesTest {
     @CsvSource({"docker, node-1", "docker, node-2", "docker, node-3", "examples/compose-site, gateway"})
     void aNodeKeepsItsNameAndDataWhenItsContainerIsRecreated(String folder, String node) throws IOException {
         JsonNode compose = new ObjectMapper()
-                .valueToTree(new Yaml().load(Files.readString(Path.of("..", folder, "compose.yaml"))));
+                .valueToTree(new Yaml().load(Files.readString(Repository.path(folder + "/compose.yaml"))));
         JsonNode service = compose.path("services").path(node);
 
         assertThat(service.path("volumes")).extracting(JsonNode::asText).contains(node + ":/var/lib/weir");
@@ -27,6 +27,6 @@ class ContainerFilesTest {
 
     @Test
     void theImageCanLoadAgents() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../docker/java-modules"))).contains("java.instrument");
+        assertThat(Files.readAllLines(Repository.path("docker/java-modules"))).contains("java.instrument");
     }
 }

@@ -1,8 +1,10 @@
 package io.weir.node.app;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigChecker;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.validate.ValidationFilters.ContractFiles;
 import java.io.ByteArrayOutputStream;
@@ -71,6 +73,7 @@ class DocumentationTest {
 
     /** As {@code weir check} does it. Other YAML in the documents are manifests of Kubernetes. */
     @Test
+    @NeedsFeature(PORTAL)
     void everyConfigurationInTheDocumentsIsValid() throws IOException {
         List<String> wrong = new ArrayList<>();
         int checked = 0;
@@ -98,6 +101,7 @@ class DocumentationTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void everySourceFileThatADocumentNamesExists() throws IOException {
         Set<String> sources = new TreeSet<>();
         files("", ".java").forEach(path -> sources.add(path.toString()));

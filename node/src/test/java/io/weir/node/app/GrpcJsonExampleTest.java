@@ -3,6 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.ExampleBackend;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.Tour;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code examples/grpc-json} does what its README says. */
 @Tag("wire")
 class GrpcJsonExampleTest {
-    private static final Path FOLDER = Path.of("../examples/grpc-json");
+    private static final Path FOLDER = Repository.path("examples/grpc-json");
     private static ExampleBackend backend;
     private static TestGateway gateway;
 

@@ -3,6 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weir.node.testkit.Repository;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The launcher as far as it goes without building: in a distribution, and when something is missing. */
 @Tag("wire")
 class LauncherTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Repository.path("");
     private static final Path USUAL_JAVA = Path.of(System.getProperty("java.home"));
 
     private record Outcome(int status, String output) {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.ExampleBackend;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBrowser;
 import io.weir.node.testkit.TestGateway;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** {@code examples/oidc-login} does what its README shows, with the requests spread over three gateways. */
 @Tag("wire")
 class OidcLoginExampleTest {
-    private static final Path FOLDER = Path.of("../examples/oidc-login");
+    private static final Path FOLDER = Repository.path("examples/oidc-login");
 
     private final SwitchedRevocations revocations = new SwitchedRevocations();
 

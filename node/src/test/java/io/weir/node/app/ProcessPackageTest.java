@@ -6,6 +6,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.Socket;
 import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.File;
@@ -129,7 +130,7 @@ class ProcessPackageTest {
                         "WEIR_JAVA_OPTS",
                         // Classes in folders cannot be archived.
                         "-Xshare:off -XX:TieredStopAtLevel=1 --limit-modules "
-                                + String.join(",", Files.readAllLines(Path.of("../docker/java-modules")))));
+                                + String.join(",", Files.readAllLines(Repository.path("docker/java-modules")))));
         Epoll.ensureAvailability();
         Socket systemd = Socket.newSocketDomainDgram();
         systemd.bind(new DomainSocketAddress(folder + "/notify"));

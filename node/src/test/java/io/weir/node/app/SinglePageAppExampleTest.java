@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Warnings;
 import io.weir.node.testkit.ExampleBackend;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** {@code examples/single-page-app} behaves as its README describes. */
 @Tag("wire")
 class SinglePageAppExampleTest {
-    private static final Path FOLDER = Path.of("../examples/single-page-app");
+    private static final Path FOLDER = Repository.path("examples/single-page-app");
 
     @Test
     void servesPageFilesApiAndErrorPages() throws IOException {

@@ -1,10 +1,13 @@
 package io.weir.node.app;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.Tour;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs every command of docs/tour.md on a real demo, and compares the output. */
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
+@NeedsFeature(PORTAL)
 class TourTest {
     private static final Pattern DEMO = Pattern.compile("^  DEMO=(.*)$", Pattern.MULTILINE);
     private static final Pattern TOKEN = Pattern.compile("^  TOKEN=(.*)$", Pattern.MULTILINE);
@@ -42,7 +46,7 @@ class TourTest {
             Await.until(demo::output, () -> !demo.isAlive() || demo.output().contains("Ctrl-C stops"));
             assertThat(demo.isAlive()).as(demo.output()).isTrue();
             demoFolder = found(DEMO, demo.output());
-            for (Tour.Step step : Tour.of(Files.readString(Path.of("../docs/tour.md")))) {
+            for (Tour.Step step : Tour.of(Files.readString(Repository.path("docs/tour.md")))) {
                 String response = run(ported(step.command(), base), demoFolder, found(TOKEN, demo.output()));
                 assertThat(step.isKeptBy(response))
                         .as("$ %s%n%s%nbut docs/tour.md has%n%s", step.command(), response, step.expected())

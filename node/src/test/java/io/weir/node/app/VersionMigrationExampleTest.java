@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.ExampleBackend;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.Tour;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code examples/version-migration} does what its README says. */
 @Tag("wire")
 class VersionMigrationExampleTest {
-    private static final Path FOLDER = Path.of("../examples/version-migration");
+    private static final Path FOLDER = Repository.path("examples/version-migration");
     private static final String CHECK = "./weir check ";
     private static ExampleBackend backend;
     private static TestGateway gateway;
@@ -61,7 +62,7 @@ class VersionMigrationExampleTest {
 
     /** What {@code weir check} prints, without starting it. */
     private static String check(String file) throws IOException {
-        String text = Files.readString(Path.of("..", file));
+        String text = Files.readString(Repository.path(file));
         return String.join("\n", ConfigChecker.lines(ConfigReader.read(text, file), file)) + "\n";
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.node.testkit.ExampleBackend;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** {@code examples/websocket} does what its README says. */
 @Tag("wire")
 class WebSocketExampleTest {
-    private static final Path FOLDER = Path.of("../examples/websocket");
+    private static final Path FOLDER = Repository.path("examples/websocket");
     private static ExampleBackend backend;
     private static TestGateway gateway;
 

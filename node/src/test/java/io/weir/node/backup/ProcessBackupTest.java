@@ -1,10 +1,12 @@
 package io.weir.node.backup;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
@@ -69,6 +71,7 @@ class ProcessBackupTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void aScheduledBackupHasTheEventsThatWait() throws IOException {
         AtomicBoolean accepts = new AtomicBoolean();
         List<String> accepted = new CopyOnWriteArrayList<>();

@@ -1,11 +1,13 @@
 package io.weir.node.cluster;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.support.RecordTexts;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.FakeTime;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Core and edge nodes are updated one after the other, under load and on their data directories. */
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
+@NeedsFeature(MODELS)
 class ProcessUpdateTest {
     /** No period of a quota or budget ends during a test. */
     private static final Instant MID_MONTH = Instant.parse("2026-06-10T10:00:00Z");

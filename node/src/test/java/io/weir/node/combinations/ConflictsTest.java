@@ -1,5 +1,6 @@
 package io.weir.node.combinations;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,7 @@ import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
 import io.weir.config.parse.Warnings;
+import io.weir.node.testkit.NeedsFeature;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -49,10 +51,8 @@ class ConflictsTest {
             rewrite: { request: { headers: { set: { X-Tenant: "{query.t}" } } } } | |                                                      | rejects | fills the header X-Tenant from the request
             rewrite: { request: { headers: { set: { X-Tenant: "t-{consumer.name}" } } } } | |                                              | accepts |
             ext-authz: { upstream: u, body: 1KiB }           | grpc-web: {}                                                              | | rejects | decodes the body
-            mcp: {}                                          | transform: { request: { body: [{ merge: { a: 1 } }] } }                   | | rejects | changes the body
             ext-authz: { upstream: u, body: 1KiB }           | transform: { request: { body: [{ merge: { a: 1 } }] } }                   | | warns   | changes the body
             cors: { origins: ["https://a.example.com"] }     | | match: { headers: { X-Tenant: acme } }                                    | warns   | "keys" sets the header X-Tenant after the route
-            models: { routes: [{ model: m, to: u }] }        | | request-headers: { set: { Authorization: literal } }                      | warns   | to all its providers
             rate-limit: { key: "header:X-Forwarded-For", rate: 1/s } | |                                                                   | warns   | whose value comes from the gateway
             rate-limit: { key: "header:X-Team", rate: 1/s }  | rewrite: { request: { headers: { set: { X-Team: "t-{request.header.X-Team}" } } } } | | accepts |
             rate-limit: { key: "header:X-Team", rate: 1/s }  | | request-headers: { remove: [X-Team] }                                     | accepts |
@@ -60,7 +60,6 @@ class ConflictsTest {
             rate-limit: { key: "header:X-Tenant", rate: 1/s } | |                                                                          | accepts |
             cors: { origins: ["https://a.example.com"] }     | | match: { headers: { X-Canary: a } }, request-headers: { set: { X-Canary: b } } | accepts |
             validate: { json: {} }                           | transform: { request: { accept: [application/json], to: application/xml } } | | accepts |
-            mcp: {}                                          | decompress: {}                                                            | | accepts |
             """)
     void aWriteAfterAJudgementIsRejected(String first, String second, String route, String verdict, String message) {
         ParseResult result = ConfigReader.read(document(first, second, route), "weir.yaml");
@@ -72,6 +71,20 @@ class ConflictsTest {
                 .as("%s %s", result.mistakes(), warnings)
                 .isEqualTo(verdict);
         assertThat(result.mistakes() + warnings).contains(Objects.requireNonNullElse(message, ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            mcp: {}                                          | transform: { request: { body: [{ merge: { a: 1 } }] } }                   | | rejects | changes the body
+            models: { routes: [{ model: m, to: u }] }        | | request-headers: { set: { Authorization: literal } }                      | warns   | to all its providers
+            mcp: {}                                          | decompress: {}                                                            | | accepts |
+            """)
+    @NeedsFeature(MODELS)
+    void soItIsWithModelsAndMcp(String first, String second, String route, String verdict, String message) {
+        aWriteAfterAJudgementIsRejected(first, second, route, verdict, message);
     }
 
     @Test

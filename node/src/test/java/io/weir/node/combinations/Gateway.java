@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.WireClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -95,7 +96,7 @@ final class Gateway implements AutoCloseable {
                         .replace("FOLDER", folder.resolve("site").toString())
                         .replace(
                                 "DESCRIPTORS",
-                                Path.of("../features/grpc/src/test/resources/grpc/library.pb")
+                                Repository.path("features/grpc/src/test/resources/grpc/library.pb")
                                         .toAbsolutePath()
                                         .normalize()
                                         .toString());

@@ -1,5 +1,7 @@
 package io.weir.node.combinations;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +10,7 @@ import io.weir.node.combinations.Gateway.Request;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.TestKey;
@@ -145,6 +148,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(MODELS)
     void theTeamThatAServerSetsPaysAndIsJudged() {
         configure(
                 """
@@ -216,6 +220,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(MODELS)
     void noSpellingOfAPricedOperationPassesAsAnotherOne() {
         configure(
                 """
@@ -272,6 +277,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(MODELS)
     void aValueThatTheGatewayLacksOrHasRenamedIsNotTheClientsToChoose() {
         configure(
                 """
@@ -426,6 +432,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(MODELS)
     void aBackupHasNoReservation() throws InterruptedException {
         CountDownLatch saved = new CountDownLatch(1);
         try (TestBackend slow = TestBackend.playing(connection -> {
@@ -465,6 +472,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(MODELS)
     void providersGetNeitherTheSecretsNorTheHostOfTheRouteAndAMirrorGetsOneCopy() {
         String policy =
                 "policies: [{ name: providers, models: { routes: [{ model: m, to: [{ upstream: failing }, { upstream: spare }] }] } }]\n";
@@ -503,6 +511,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(MODELS)
     void aProvidersKeyGoesOnlyWithTheOperationsThatTheRouteIsFor() {
         configure(
                 """
@@ -552,6 +561,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(MODELS)
     void oneBudgetCoversAllRoutesAndExplainAgreesWithIt() {
         String document =
                 """
@@ -625,6 +635,7 @@ class ProcessFeaturesTogetherTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void noVisitOfAPortalIsCountedForAConsumer() {
         configure(
                 """

@@ -1,11 +1,13 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.KnownFields;
+import io.weir.node.testkit.NeedsFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** No field becomes available to teams because it was added below one that they may set. */
+@NeedsFeature(MODELS)
 class TeamFieldsTest {
     private static final Path REVIEWED = Path.of("src/test/resources/team-fields.txt");
     private static final String FORMER_NAME = "routes[].rewrite";

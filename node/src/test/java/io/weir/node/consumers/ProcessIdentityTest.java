@@ -1,10 +1,12 @@
 package io.weir.node.consumers;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A name passes from one customer to another on a real node. Each request for a model costs 1. */
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
+@NeedsFeature(PORTAL)
 class ProcessIdentityTest {
     private static final String JSON = "application/json";
     private static final String FORMER = "acme \\(former [0-9a-f]{12}\\)";

@@ -16,6 +16,7 @@ import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
@@ -330,7 +331,7 @@ final class EndpointsOnTheWireTest {
                 TestGateway gateway = TestGateway.resolving(
                         snapshots,
                         name -> List.of(Address.of(Objects.requireNonNull(container.get()))),
-                        Files.readString(Path.of("../examples/compose-site/weir.yaml"))
+                        Files.readString(Repository.path("examples/compose-site/weir.yaml"))
                                 .replace("0.0.0.0:8080", "127.0.0.1:0")
                                 .replace("site:80", "site:" + recreated.port()));
                 WireClient client = gateway.client()) {

@@ -1,5 +1,8 @@
 package io.weir.node.faults;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
+
+import io.weir.node.testkit.NeedsFeature;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -8,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The promises include times, so the build runs these tests one at a time, after all others. */
 @Tag("faults")
 @Tag("process")
+@NeedsFeature(MODELS)
 class ProcessFaultsTest {
 
     @ParameterizedTest(name = "{0}")

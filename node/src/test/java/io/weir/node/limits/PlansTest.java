@@ -1,5 +1,7 @@
 package io.weir.node.limits;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +12,7 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Thresholds;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
@@ -29,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The section {@code plans}, on a gateway whose quotas are in a real log. */
 @Tag("cluster")
+@NeedsFeature(MODELS)
 class PlansTest {
     private static final String DOCUMENT =
             """
@@ -57,6 +61,7 @@ class PlansTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void aChangeOfPlanHoldsAtOnceAndKeepsTheCount(@TempDir Path folder) {
         List<Thresholds.Use> uses = new CopyOnWriteArrayList<>();
         AtomicReference<ClusterLimits> limits = new AtomicReference<>();

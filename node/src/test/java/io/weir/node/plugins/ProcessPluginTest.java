@@ -8,6 +8,7 @@ import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Jars;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.Filter;
@@ -225,7 +226,7 @@ class ProcessPluginTest {
         String artifact = module.isEmpty() ? "weir" : "weir-" + module;
         Path files = Files.createDirectories(folder.resolve("repository/io/weir/" + artifact + "/" + version))
                 .resolve(artifact + "-" + version);
-        String pom = Files.readString(Path.of("..", module, "pom.xml"));
+        String pom = Files.readString(Repository.path(module + "/pom.xml"));
         Files.writeString(Path.of(files + ".pom"), pom.replaceFirst("<version>[^<]*", "<version>" + version));
         return files;
     }

@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
@@ -10,6 +11,7 @@ import io.weir.config.parse.PolicyKind;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HostResolver;
 import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;
 import java.util.Arrays;
@@ -85,6 +87,7 @@ class FilterOrderTest {
             """;
 
     @Test
+    @NeedsFeature(MODELS)
     void aRouteWithEveryPolicy() {
         GatewayConfig read = read(EVERY_POLICY);
         assertThat(read.policies())

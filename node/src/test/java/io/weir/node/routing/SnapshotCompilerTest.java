@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
@@ -17,6 +18,8 @@ import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.NeedsFeature;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;
 import java.io.IOException;
@@ -78,6 +81,7 @@ final class SnapshotCompilerTest {
         "GET,  /orders,          orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
         "GET,  /nothing,         none,      ''",
     })
+    @NeedsFeature(PORTAL)
     void theExampleRoutes(String method, String path, String expected, String filters) throws IOException {
         RoutePlan plan = find(example(), method + " " + path + " HTTP/1.1\r\nHost: localhost");
         assertThat(plan == null ? "none" : plan.name()).isEqualTo(expected);
@@ -116,6 +120,7 @@ final class SnapshotCompilerTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void theExampleIsCompiledWhole() throws IOException {
         Snapshot snapshot = example();
         assertThat(snapshot.revision()).isEqualTo(3);
@@ -213,8 +218,7 @@ final class SnapshotCompilerTest {
     }
 
     private Snapshot example() throws IOException {
-        Path file =
-                Files.exists(Path.of("examples")) ? Path.of("examples/weir.yaml") : Path.of("../examples/weir.yaml");
+        Path file = Repository.path("examples/weir.yaml");
         return compiler.compile(3, "hash", read(Files.readString(file)));
     }
 

@@ -10,7 +10,6 @@ import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.backup.ScheduledBackups;
-import io.weir.node.budget.BudgetCounters;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.SentMessages;
@@ -28,7 +27,6 @@ import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.Snapshots;
-import io.weir.node.state.Spending;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
@@ -39,6 +37,7 @@ import io.weir.node.support.Metrics;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Caches;
@@ -65,12 +64,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** docs/metrics.md lists what is scraped, no more and no less. */
 @Tag("cluster")
 class MetricsDocumentTest {
-    private static final Pattern ROW = Pattern.compile("^\\| `(weir_\\w+)` \\|", Pattern.MULTILINE);
+    /** BudgetCountersTest has the rows of budgets, since {@code node} does not import that feature. */
+    private static final Pattern ROW = Pattern.compile("^\\| `(weir_(?!budget_)\\w+)` \\|", Pattern.MULTILINE);
+
     private static final Pattern TYPE = Pattern.compile("^# TYPE (\\w+) ", Pattern.MULTILINE);
 
     @Test
     void theDocumentListsWhatIsScraped(@TempDir Path folder) throws Exception {
-        String document = Files.readString(Path.of("../docs/metrics.md"));
+        String document = Files.readString(Repository.path("docs/metrics.md"));
         Telemetry telemetry = busyNode();
         NodeSettings settings = NodeSettingsReader.read(new SettingSources(
                 Optional.empty(), List.of("weir.node.data-dir=" + folder, "weir.cluster.port=0"), Map.of(), "lone"));
@@ -95,7 +96,6 @@ class MetricsDocumentTest {
             ClusterLimits.start(system).registerMetrics(metrics);
             new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system()).registerMetrics(metrics);
             new ClusterConcurrency(system).registerMetrics(metrics);
-            new BudgetCounters(Spending.NONE).registerMetrics(metrics);
             ClusterSessions.start(system, ClusterCalls.start(system), snapshots, folder)
                     .registerMetrics(metrics);
             ClusterRevocations.start(system).registerMetrics(metrics);

@@ -8,6 +8,7 @@ import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.WireClient;
@@ -40,7 +41,7 @@ import org.yaml.snakeyaml.Yaml;
 @Tag("process")
 final class ProcessPrometheusTest {
     private static final int RUNNING = 2;
-    private static final Path DOCKER = Path.of("..", "docker");
+    private static final Path DOCKER = Repository.path("docker");
     private static final String CERTIFICATES = "/etc/weir/admin";
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String CONFIGURATION =

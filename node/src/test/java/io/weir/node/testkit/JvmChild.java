@@ -60,6 +60,7 @@ public final class JvmChild implements AutoCloseable {
 
     /** Starts {@code weir ARGUMENTS...} as an operator does, with no flags but those of the distribution. */
     public static JvmChild launch(Path launcher, Path log, List<String> arguments) throws IOException {
+        TestKind.PROCESS.requireTag();
         ProcessBuilder builder = new ProcessBuilder("sh", launcher.toString());
         builder.command().addAll(arguments);
         builder.environment().keySet().removeAll(List.of("WEIR_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
@@ -70,6 +71,7 @@ public final class JvmChild implements AutoCloseable {
 
     /** Starts a node of another release, from its class path. */
     static JvmChild startRelease(List<String> wrapper, String classPath, Path log, List<String> arguments) {
+        TestKind.PROCESS.requireTag();
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@src/main/dist/jvm/node.args",

@@ -21,7 +21,7 @@ public enum PreviousRelease {
     V0_2_0("2b71537a", "policy-api", "policies/*", "cli"),
     V0_1_0("326b5f6");
 
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Repository.path("");
 
     private final String commit;
 

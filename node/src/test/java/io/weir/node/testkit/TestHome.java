@@ -33,7 +33,7 @@ final class TestHome {
     private static final String CLASS_PATH =
             SOURCES.stream().map(entry -> jar(entry).toString()).collect(Collectors.joining(File.pathSeparator));
     private static final Path FLAGS = Path.of("src/main/dist/jvm");
-    private static final Path EXAMPLE = Path.of("../examples/weir.yaml");
+    private static final Path EXAMPLE = Repository.path("examples/weir.yaml");
 
     static {
         ForkLock.holding("test-home", TestHome::update);
@@ -82,7 +82,7 @@ final class TestHome {
         for (Path file : files(FLAGS)) {
             Files.copy(file, jvm.resolve(file.getFileName()));
         }
-        return Files.copy(Path.of("../weir"), home.resolve("weir"));
+        return Files.copy(Repository.path("weir"), home.resolve("weir"));
     }
 
     private static void update() throws IOException {

@@ -1,5 +1,6 @@
 package io.weir.node.upgrade;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static io.weir.node.testkit.PreviousRelease.V0_2_0;
 import static io.weir.node.testkit.PreviousRelease.V0_3_0;
 import static io.weir.node.testkit.PreviousRelease.V0_4_0;
@@ -12,6 +13,7 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.storage.DataFiles;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.DamageTrials;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
@@ -45,6 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Starts nodes on the data directories that {@link StoredDataWriter} has made with each release. */
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
+@NeedsFeature(PORTAL)
 class ProcessStoredDataTest {
     private static final String USAGE = "/v1/usage?from=2026-06-10&to=2026-06-11&by=consumer&route=";
 

@@ -40,6 +40,7 @@ public final class Chromium implements AutoCloseable {
     }
 
     public Chromium(Path folder, List<String> moreFlags) throws IOException {
+        TestKind.PROCESS.requireTag();
         int port = Ports.lasting(1).get(0);
         Path log = folder.resolve("chromedriver.log");
         address = "http://127.0.0.1:" + port;

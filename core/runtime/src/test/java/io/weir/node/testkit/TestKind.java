@@ -13,11 +13,11 @@ import org.junit.platform.launcher.TestIdentifier;
  * test kit fails a test that starts more than its tag says, so that {@code ./weir test MODULE} stays quick.
  */
 public enum TestKind {
-    /** A gateway, an admin server or a backend on real sockets. */
+    /** A gateway or an admin server on real sockets. */
     WIRE,
     /** Actor systems that form a cluster in the JVM of the test. */
     CLUSTER,
-    /** Weir as a process, or a program such as a browser. */
+    /** Weir as a process, a browser or an ACME server. */
     PROCESS;
 
     /** Has the tags of the running test. Unlike a field, it reaches a gateway in another class loader. */

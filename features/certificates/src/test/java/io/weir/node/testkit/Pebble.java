@@ -88,6 +88,7 @@ public final class Pebble implements AutoCloseable {
     }
 
     private Pebble startWith(String dns, int httpPort, int tlsPort, boolean bound) {
+        TestKind.PROCESS.requireTag();
         try {
             Files.writeString(folder.resolve("acme.json"), config(httpPort, tlsPort, bound));
         } catch (IOException e) {

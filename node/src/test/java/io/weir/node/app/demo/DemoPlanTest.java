@@ -1,14 +1,16 @@
 package io.weir.node.app.demo;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.testkit.NeedsFeature;
+import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +19,7 @@ class DemoPlanTest {
     @Test
     void theDefaultPortsAreThoseOfTheExampleDocument() throws IOException {
         DemoPlan plan = new DemoPlan(3, 8080);
-        String example = Files.readString(Path.of("../examples/weir.yaml"));
+        String example = Files.readString(Repository.path("examples/weir.yaml"));
         assertThat(plan.document(example)).isEqualTo(example);
         assertThat(plan.dataPort(3)).isEqualTo(8082);
         assertThat(plan.adminPort(1)).isEqualTo(8180);
@@ -26,9 +28,10 @@ class DemoPlanTest {
     }
 
     @Test
+    @NeedsFeature(PORTAL)
     void anotherBasePortMovesEveryPortOfTheDocument() throws IOException {
         DemoPlan plan = new DemoPlan(3, 20_000);
-        String document = plan.document(Files.readString(Path.of("../examples/weir.yaml")));
+        String document = plan.document(Files.readString(Repository.path("examples/weir.yaml")));
         assertThat(document)
                 .contains("127.0.0.1:20000", "127.0.0.1:20363", "127.0.0.1:21021", "127.0.0.1:21023")
                 .doesNotContain("127.0.0.1:8080", "127.0.0.1:8443", "127.0.0.1:910");
