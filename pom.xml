@@ -314,7 +314,7 @@
     </profile>
     <profile>
       <!-- The module node overrides it. -->
-      <id>node-clusters</id>
+      <id>only-node</id>
       <properties><skipTests>true</skipTests></properties>
     </profile>
   </profiles>

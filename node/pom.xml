@@ -6,9 +6,8 @@
   <name>Weir node</name>
   <description>Puts the core and the features together, and has the commands that need all of them</description>
   <properties>
-    <!-- Test JVMs. ./weir test runs a third one for the tests without a cluster and for the other modules, because clusters mostly wait. -->
+    <!-- Test JVMs. ./weir test runs a third one for the other modules, because tests of clusters mostly wait. -->
     <forkCount>2</forkCount>
-    <weir.excluded.tags>faults</weir.excluded.tags>
   </properties>
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-cli</artifactId><version>${project.version}</version></dependency>
@@ -47,7 +46,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
-          <execution><id>default-test</id><configuration><excludedGroups>${weir.excluded.tags}</excludedGroups></configuration></execution>
+          <execution><id>default-test</id><configuration><excludedGroups>faults</excludedGroups></configuration></execution>
           <!-- The promises of a cluster include times, so it gets the machine for itself. -->
           <execution>
             <id>faults</id>
@@ -97,9 +96,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- ./weir test runs these two parts of the tests beside each other. -->
-    <profile><id>node-clusters</id><properties><skipTests>false</skipTests><groups>process,cluster</groups></properties></profile>
-    <profile><id>all-others</id><properties><weir.excluded.tags>process,cluster,faults</weir.excluded.tags><forkCount>1</forkCount><tempDir>surefire-others</tempDir></properties></profile>
+    <profile><id>only-node</id><properties><skipTests>false</skipTests></properties></profile>
     <profile>
       <!-- A build that compiles no tests has no test jars. -->
       <id>test-helpers</id>

@@ -186,14 +186,14 @@ run_soak() {
 }
 
 # run_all_modules MAVEN-ARGUMENT...: Maven would test a module only after those that it uses, and node has the tests that wait most.
-# So one run of Maven has node's tests with clusters and processes, and a second one all other tests beside it.
+# So one run of Maven tests node, and a second one the other modules beside it.
 run_all_modules() {
     # Compiles everything. The one test makes Maven download what it needs for the others.
     maven -T 2 -Dtest=TestKindTest "$@" test || return 1
-    maven -Pcompiled,all-others -Dweir.faults.phase=none "$@" test >target/modules.log 2>&1 &
+    maven -Pcompiled -pl '!node' "$@" test >target/modules.log 2>&1 &
     others=$!
     status=0
-    maven -Pcompiled,node-clusters -Dweir.faults.phase=none "$@" test || status=1
+    maven -Pcompiled,only-node -Dweir.faults.phase=none "$@" test || status=1
     wait $others || status=1
     others=
     cat target/modules.log
