@@ -9,6 +9,7 @@ import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.NeedsFeature.Feature;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
@@ -364,7 +365,10 @@ class ProcessCliTest {
     void listsAndDescribesEveryKind() {
         get(0, "/hello/x", "X-Session: s\r\n");
         awaitOutput("get sessions app", "\napp ");
-        for (String kind : weir("completion words -- weir get ").lines().toList()) {
+        for (String kind : weir("completion words -- weir get ")
+                .lines()
+                .filter(word -> !Feature.isLeftOut("/v1/" + word))
+                .toList()) {
             weir("get " + kind + " -o wide");
             weir("get " + kind + " -o name").lines().limit(1).forEach(name -> assertThat(
                             weir("describe " + kind + " " + name))

@@ -1,13 +1,12 @@
 package io.weir.node.admin;
 
-import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
-import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
 import io.weir.node.health.FakeHealth;
+import io.weir.node.testkit.NeedsFeature.Feature;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -145,8 +144,7 @@ class RolesTest {
     };
 
     private static final List<String> TABLE = Stream.of(OF_ALL_FEATURES)
-            .filter(row -> PORTAL.isInCheckout() || !row.matches(".* /v1/(sign-ups|consumer-events|webhooks).*"))
-            .filter(row -> MODELS.isInCheckout() || !row.contains(" /v1/budgets"))
+            .filter(row -> !Feature.isLeftOut(row.substring(row.indexOf('/'))))
             .toList();
 
     private static final List<AdminRole> READERS = List.of(AdminRole.VIEWER, AdminRole.OPERATOR, AdminRole.ADMIN);

@@ -17,7 +17,8 @@ class ContainerFilesTest {
     @CsvSource({"docker, node-1", "docker, node-2", "docker, node-3", "examples/compose-site, gateway"})
     void aNodeKeepsItsNameAndDataWhenItsContainerIsRecreated(String folder, String node) throws IOException {
         JsonNode compose = new ObjectMapper()
-                .valueToTree(new Yaml().load(Files.readString(Repository.path(folder + "/compose.yaml"))));
+                .valueToTree(
+                        new Yaml().load(Files.readString(Repository.path(folder).resolve("compose.yaml"))));
         JsonNode service = compose.path("services").path(node);
 
         assertThat(service.path("volumes")).extracting(JsonNode::asText).contains(node + ":/var/lib/weir");

@@ -226,7 +226,7 @@ class ProcessPluginTest {
         String artifact = module.isEmpty() ? "weir" : "weir-" + module;
         Path files = Files.createDirectories(folder.resolve("repository/io/weir/" + artifact + "/" + version))
                 .resolve(artifact + "-" + version);
-        String pom = Files.readString(Repository.path(module + "/pom.xml"));
+        String pom = Files.readString(Repository.path(module).resolve("pom.xml"));
         Files.writeString(Path.of(files + ".pom"), pom.replaceFirst("<version>[^<]*", "<version>" + version));
         return files;
     }

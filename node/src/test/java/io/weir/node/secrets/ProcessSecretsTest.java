@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.LiveFiles;
+import io.weir.node.testkit.NeedsFeature.Feature;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestKey;
@@ -160,7 +161,7 @@ class ProcessSecretsTest {
                     JsonNode get = path.getValue().path("get");
                     boolean needsMore = path.getKey().contains("{")
                             || get.findValues("required").contains(BooleanNode.TRUE);
-                    if (!get.isMissingNode() && !needsMore) {
+                    if (!get.isMissingNode() && !needsMore && !Feature.isLeftOut(path.getKey())) {
                         paths.add(path.getKey());
                     }
                 });

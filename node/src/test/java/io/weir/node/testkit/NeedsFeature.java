@@ -6,6 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Files;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,11 +24,24 @@ public @interface NeedsFeature {
     Feature value();
 
     enum Feature {
-        MODELS,
-        /** It cannot be built without {@link #MODELS}. */
-        PORTAL;
+        MODELS("/v1/budgets.*"),
 
-        public boolean isInCheckout() {
+        /** It cannot be built without {@link #MODELS}. */
+        PORTAL("/v1/(sign-ups|consumer-events|webhooks).*");
+
+        private final String adminPaths;
+
+        Feature(String adminPaths) {
+            this.adminPaths = adminPaths;
+        }
+
+        /** For tests that go through all admin resources: whether this one belongs to a feature that the checkout lacks. */
+        public static boolean isLeftOut(String adminPath) {
+            return Stream.of(values())
+                    .anyMatch(feature -> adminPath.matches(feature.adminPaths) && !feature.isInCheckout());
+        }
+
+        private boolean isInCheckout() {
             return Files.exists(Repository.path("features/" + name().toLowerCase(Locale.ROOT) + "/pom.xml"));
         }
     }
