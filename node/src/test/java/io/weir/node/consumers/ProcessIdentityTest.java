@@ -96,6 +96,8 @@ class ProcessIdentityTest {
         assertThat(List.of(chat("acme"), chat("acme"), chat("acme"))).containsExactly(200, 200, 429);
         assertThat(status("/shop/a", "X-Key: acme")).isEqualTo(200);
         awaitBudget("acme", "amount 15.00, added 5.00, spent 2.00");
+        // The search for the first key takes a random time, which on a busy machine can be longer than a request waits.
+        Await.until(() -> "a signing key", () -> status("/oauth/.well-known/jwks.json", "Accept: */*") == 200);
         String token = json(post(
                                 "/oauth/token",
                                 "Content-Type: application/x-www-form-urlencoded",

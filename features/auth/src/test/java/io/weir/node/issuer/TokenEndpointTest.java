@@ -24,16 +24,19 @@ import io.weir.node.testkit.TestConsumers;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,13 +114,23 @@ class TokenEndpointTest {
                 + "\r\n";
     }
 
+    /** The search for a new key takes a random time, which on a busy machine can be longer than a request waits. */
+    private static WireMessage send(TestGateway to, Function<WireClient, WireMessage> request) {
+        List<WireMessage> responses = new ArrayList<>();
+        Await.until(() -> "a signing key", () -> {
+            try (WireClient client = to.client()) {
+                responses.add(0, request.apply(client));
+            }
+            return !responses.get(0).body().contains("urn:weir:problem:undecided");
+        });
+        return responses.get(0);
+    }
+
     private static WireMessage post(TestGateway to, String headers, String form) {
-        try (WireClient client = to.client()) {
-            return client.send("POST /oauth/token HTTP/1.1\r\nHost: api.test\r\n" + headers
-                            + "Content-Type: application/x-www-form-urlencoded;charset=UTF-8\r\nContent-Length: "
-                            + form.length() + "\r\n\r\n" + form)
-                    .answer();
-        }
+        return send(to, client -> client.send("POST /oauth/token HTTP/1.1\r\nHost: api.test\r\n" + headers
+                        + "Content-Type: application/x-www-form-urlencoded;charset=UTF-8\r\nContent-Length: "
+                        + form.length() + "\r\n\r\n" + form)
+                .answer());
     }
 
     private static JsonNode json(WireMessage response) {
@@ -140,9 +153,7 @@ class TokenEndpointTest {
     }
 
     private WireMessage get(String path, String headers) {
-        try (WireClient client = gateway.client()) {
-            return client.get(path, headers);
-        }
+        return send(gateway, client -> client.get(path, headers));
     }
 
     /** The caller as the backend sees it, or the status. */

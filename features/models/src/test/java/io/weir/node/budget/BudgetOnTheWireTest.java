@@ -3,7 +3,10 @@ package io.weir.node.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.model.Webhook;
 import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.PolicyKind;
+import io.weir.node.state.CoreModule;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
@@ -253,8 +256,18 @@ class BudgetOnTheWireTest {
         }
     }
 
+    /** Stands in for the portal, without which a gateway rejects webhooks. */
+    private static final class Webhooks implements CoreModule {
+        @Override
+        public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+            filters.serves(Webhook.class);
+        }
+    }
+
     @Test
     void aBudgetIsReportedFromEightyPercentOn() {
+        PolicyKind.register(new Webhooks());
+
         List<Thresholds.Use> uses = new CopyOnWriteArrayList<>();
         try (TestBackend backend = backend(200, "", USAGE.replace("50", "98"));
                 TestGateway gateway = TestGateway.start(
