@@ -122,7 +122,7 @@ need_fault_tools() {
     [ -n "$(find /usr/lib /usr/lib64 -maxdepth 3 -name libfaketime.so.1 2>/dev/null)" ] || missing="$missing libfaketime"
 }
 
-# run_faults [SEED] [MINUTES], or run_faults SCENARIO
+# run_faults [SEED [MINUTES [adapted]]], or run_faults SCENARIO
 run_faults() {
     failure=2
     scenarios=$(sed -n 's/^    \([A-Z_]*\) {$/\1/p' "$root/node/src/test/java/io/weir/node/faults/Scenario.java" | tr 'A-Z_\n' 'a-z- ')
@@ -132,10 +132,11 @@ run_faults() {
         request=$1
         folder=node/target/faults/$1
     else
-        [ $# -le 2 ] || fail "usage: weir test --faults [SEED] [MINUTES], or weir test --faults SCENARIO"
+        [ $# -le 2 ] || [ "$# $3" = "3 adapted" ] ||
+            fail "usage: weir test --faults [SEED [MINUTES [adapted]]], or weir test --faults SCENARIO"
         echo "$seed" | grep -qxE '[0-9]{1,18}' || fail "'$seed' is no seed (expected a whole number, or alone one of: ${scenarios% })"
         echo "$minutes" | grep -qxE '[1-9][0-9]{0,1}' || fail "'$minutes' is no number of minutes (expected 1 to 99)"
-        request="schedule $seed $minutes"
+        request="schedule $seed $minutes${3:+ $3}"
         folder=node/target/faults/schedule-$seed
         echo "weir: faults of seed $seed for $minutes min, after the build" >&2
     fi

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("process")
@@ -139,7 +140,7 @@ class CheckerTest {
 
     @Test
     void aStartCountsFromWhenTheProcessListensAlsoIfItsClockIsSetMeanwhile() {
-        History history = new History();
+        History history = new History(Pace.FIXED);
         List.of(
                         fault(1, Kind.KILL.of(C1)),
                         fault(2, Kind.START.of(C1)),
@@ -231,12 +232,26 @@ class CheckerTest {
                 .isSubsetOf(runs);
     }
 
+    @ParameterizedTest
+    @CsvSource({"FIXED, 16, true", "FIXED, 18, false", "ADAPTED, 44, true", "ADAPTED, 46, false"})
+    void aNodeThatListensAfterTwoSecondsHasToBecomeReady(Pace pace, long second, boolean allowed) {
+        History history = new History(pace);
+        history.add(fault(-1, Fault.Kind.KILL.of(E1)));
+        history.add(fault(0, Fault.Kind.START.of(E1)));
+        history.add(new Event.Listening(2_000, E1));
+        history.add(new Event.Status(1000 * second, 1000 * second + 10, E1, 503, false, 0, List.of(), List.of()));
+
+        assertThat(Checker.check(history))
+                .extracting(Violation::promise)
+                .isEqualTo(allowed ? List.of() : List.of(Promise.AGREEMENT));
+    }
+
     private static Set<Promise> broken(Event... events) {
         return Checker.check(history(events)).stream().map(Violation::promise).collect(Collectors.toSet());
     }
 
     private static History history(Event... events) {
-        History history = new History();
+        History history = new History(Pace.FIXED);
         Stream.of(events).forEach(history::add);
         return history;
     }

@@ -29,7 +29,7 @@ final class Experiment {
      * Fails with the report, or skips the test if this machine has no namespaces.
      *
      * @param name of a {@link Scenario}, or {@link #SABOTAGE}, or that of a schedule in the known failures
-     * @param schedule its seed and minutes
+     * @param schedule its seed and minutes, and {@code adapted} for that {@link Pace}
      */
     static void run(String name, String... schedule) throws IOException, InterruptedException {
         Path folder = FOLDERS.resolve(name + (schedule.length == 0 ? "" : "-" + schedule[0]));
@@ -80,12 +80,15 @@ final class Experiment {
                 .skip(1)
                 .findFirst()
                 .map(minutes -> Schedule.of(seed, Duration.ofMinutes(Integer.parseInt(minutes))));
+        boolean adapted = schedule.isPresent() ? seedAndMinutes.contains("adapted") : !name.equals(SABOTAGE);
+        Pace pace = adapted ? Pace.ADAPTED : Pace.FIXED;
         try (Run run = new Run(
                 folder,
                 schedule.map(Schedule::discovery).orElse(Discovery.SEEDS),
                 ext4,
                 name.equals(Scenario.NEW_CORES.toString())
-                        || schedule.filter(Schedule::autoRoles).isPresent())) {
+                        || schedule.filter(Schedule::autoRoles).isPresent(),
+                pace)) {
             try {
                 if (schedule.isPresent()) {
                     run.follow(schedule.get(), seed);

@@ -8,8 +8,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The events of one run. Any thread may add to it. */
 final class History {
+    final Pace pace;
+
     private final long begun = System.nanoTime();
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+
+    History(Pace pace) {
+        this.pace = pace;
+    }
 
     /** Rounded down: for the beginning of an event. */
     long now() {

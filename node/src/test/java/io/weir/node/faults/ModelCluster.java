@@ -53,7 +53,7 @@ final class ModelCluster {
         }
     }
 
-    private final History history = new History();
+    private final History history = new History(Pace.FIXED);
     private final Mistake mistake;
     private final Random random;
     private State faults = State.WHOLE;

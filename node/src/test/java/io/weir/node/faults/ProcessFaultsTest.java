@@ -27,6 +27,6 @@ class ProcessFaultsTest {
 
     @Test
     void shortSchedule() throws Exception {
-        Experiment.run("short-schedule", "130", "1");
+        Experiment.run("short-schedule", "130", "1", "adapted");
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("process")
 class RequestedRun {
 
-    /** {@code weir.faults} has the name of a run, and for a schedule its seed and minutes. */
+    /** {@code weir.faults} has the name of a run, and for a schedule its seed, minutes and pace. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void run() throws Exception {

@@ -39,20 +39,23 @@ final class Run implements AutoCloseable {
     private static final long ELECTION_MILLIS = 8_000;
     private static final long ALONE_MILLIS = 18_000;
 
-    final History history = new History();
+    final History history;
     final Machines machines;
     final Clients clients;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Namespaces network = new Namespaces(Host.ALL.size());
-    private final Backends backends = new Backends(history, threads);
+    private final Backends backends;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final List<CompletableFuture<?>> observers = new ArrayList<>();
 
-    Run(Path folder, Discovery discovery, boolean ext4, boolean autoRoles) throws IOException {
+    Run(Path folder, Discovery discovery, boolean ext4, boolean autoRoles, Pace pace) throws IOException {
+        history = new History(pace);
+        backends = new Backends(history, threads);
+
         machines = new Machines(folder, history, network, backends.configuration(), discovery, ext4, autoRoles);
         // The history begins with a whole cluster.
-        Clients unrecorded = new Clients(machines, new History());
+        Clients unrecorded = new Clients(machines, new History(pace));
         for (Host host : Host.ALL) {
             Await.until(
                     () -> host + " has all members",
@@ -112,7 +115,7 @@ final class Run implements AutoCloseable {
     }
 
     Workload startWorkload(long seed) {
-        return new Workload(clients, threads, seed);
+        return new Workload(clients, threads, seed, history.pace);
     }
 
     /** Starts nodes, and waits until they are ready. */

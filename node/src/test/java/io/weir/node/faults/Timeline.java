@@ -116,12 +116,12 @@ final class Timeline {
 
     Timeline(History history) {
         injected = history.all(Injected.class);
-        List<Listening> listening = history.all(Listening.class);
+
         faults = injected.stream()
                 .flatMap(event -> !event.fault().kind().isStart()
                         ? Stream.of(event)
                         : event.fault().hosts().stream()
-                                .map(host -> new Injected(booted(event, host, listening), Kind.START.of(host))))
+                                .map(host -> new Injected(booted(event, host, history), Kind.START.of(host))))
                 .sorted(Comparator.comparingLong(Injected::at))
                 .toList();
         readies = history.all(Ready.class);
@@ -133,16 +133,20 @@ final class Timeline {
         }
     }
 
-    /** JVMs that share few cores are slow to start. So a start counts when the process listens, unless that takes too long. */
-    private long booted(Injected start, Host host, List<Listening> listening) {
+    /** JVMs that share few cores are slow to start. So a start counts later, as the {@link Pace} says, unless that takes too long. */
+    private long booted(Injected start, Host host, History history) {
+        boolean fixed = history.pace == Pace.FIXED;
+        Stream<? extends Event> booted = fixed
+                ? history.all(Listening.class).stream().filter(event -> event.host() == host)
+                : history.all(Ready.class).stream().filter(event -> event.host() == host);
         return Stream.concat(
-                        listening.stream().filter(event -> event.host() == host && event.at() >= start.at()),
+                        booted.filter(event -> event.at() >= start.at()),
                         injected.stream()
                                 .filter(event -> event.at() > start.at()
                                         && interrupts(event.fault().kind())
                                         && event.fault().hosts().contains(host)))
                 .mapToLong(Event::at)
-                .reduce(start.at() + RECOVERY_MILLIS, Math::min);
+                .reduce(start.at() + (fixed ? 1 : 2) * RECOVERY_MILLIS, Math::min);
     }
 
     private static boolean interrupts(Kind kind) {

@@ -3,7 +3,6 @@ package io.weir.node.faults;
 import io.weir.node.faults.Event.Change;
 import io.weir.node.faults.Event.Operation;
 import io.weir.node.faults.Event.Route;
-import io.weir.policy.api.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -15,11 +14,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Steady traffic and changes on all nodes, whatever their state. No request waits for an earlier one. It is light enough for five
- * cold nodes on two cores.
+ * Steady traffic and changes on all nodes, whatever their state. No request waits for an earlier one.
  */
 final class Workload {
-    private static final long TICK_MILLIS = 200;
+
     private static final int TICKS_OF_A_CHANGE = 6;
     /** Each quota is exceeded in its time, and is then tried again for the rest of the run. */
     private static final int TICKS_OF_A_QUOTA = 50;
@@ -44,7 +42,7 @@ final class Workload {
     private final List<String> cookies = new CopyOnWriteArrayList<>();
 
     /** Begins at once. */
-    Workload(Clients clients, Executor threads, long seed) {
+    Workload(Clients clients, Executor threads, long seed, Pace pace) {
         this.clients = clients;
         this.threads = threads;
         this.random = new Random(seed);
@@ -52,7 +50,7 @@ final class Workload {
                 () -> {
                     for (int tick = 0; !stopped.get(); tick++) {
                         tick(tick);
-                        Await.sleep(TICK_MILLIS);
+                        pace.awaitTick();
                     }
                 },
                 threads);
