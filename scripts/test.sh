@@ -6,6 +6,13 @@ quick_tests() {
     find "$@" -name '*Test.java' -exec grep -LE '^@Tag\("(cluster|process)"\)' {} + || true
 }
 
+# named_tests CLASS...: the files of these test classes.
+named_tests() {
+    for name in "$@"; do
+        find -- */src/test core/*/src/test features/*/src/test -name "$name.java"
+    done
+}
+
 # The changed test classes, and the quick tests in the packages of all changed sources.
 changed_tests() {
     { git diff --name-only HEAD; git ls-files --others --exclude-standard; } | grep '/src/' | while read -r file; do
@@ -20,8 +27,13 @@ run_fast_tests() {
     cd "$root"
     if [ $# = 0 ]; then
         tests=$(changed_tests | sort -u)
+    elif [ "${1%Test}" != "$1" ]; then
+        for class in "$@"; do
+            [ -n "$(named_tests "$class")" ] || fail "there is no test class '$class' (expected a name such as RolesTest)"
+        done
+        tests=$(named_tests "$@")
     else
-        [ $# = 1 ] || fail "usage: weir test MODULE"
+        [ $# = 1 ] || fail "usage: weir test MODULE, or weir test CLASS..."
         for module in "${1%/}" "core/$1" "features/$1" ''; do
             [ ! -d "$module/src/test" ] || break
         done
