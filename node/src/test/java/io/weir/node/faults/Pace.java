@@ -16,7 +16,7 @@ enum Pace {
     FIXED,
 
     /**
-     * For slow machines, and so for each test run. The workload waits up to a second while the machine is overloaded, and a
+     * For runs that must also pass on a slow machine. The workload waits up to a second while the machine is overloaded, and a
      * start counts when the node is ready.
      */
     ADAPTED;

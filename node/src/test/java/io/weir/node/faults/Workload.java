@@ -13,9 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Steady traffic and changes on all nodes, whatever their state. No request waits for an earlier one.
- */
+/** Steady traffic and changes on all nodes, whatever their state. No request waits for an earlier one. */
 final class Workload {
 
     private static final int TICKS_OF_A_CHANGE = 6;
