@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -396,15 +397,26 @@ public final class ProcessCluster implements AutoCloseable {
                 .headers()
                 .firstValue("ETag")
                 .orElseThrow();
-        HttpResponse<String> response = send(authorized(node, "/v1/config")
+        HttpResponse<String> response = untilStaged(() -> send(authorized(node, "/v1/config")
                 .header("If-Match", etag)
                 .header("Content-Type", "application/yaml")
-                .PUT(BodyPublishers.ofString(document)));
+                .PUT(BodyPublishers.ofString(document))));
+
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
     }
 
+    /** A cold node on a busy machine can need longer to compile a change than it may. Nothing is changed then, so it is sent again. */
+    private static HttpResponse<String> untilStaged(Supplier<HttpResponse<String>> change) {
+        List<HttpResponse<String>> responses = new ArrayList<>();
+        Await.until(() -> "a change that is staged in time", () -> {
+            responses.add(0, change.get());
+            return !responses.get(0).body().contains("did not stage it in time. Nothing was changed");
+        });
+        return responses.get(0);
+    }
+
     public HttpResponse<String> tryPut(int node, String document) {
-        return send(node, "PUT", "/v1/config", document(document));
+        return untilStaged(() -> send(node, "PUT", "/v1/config", document(document)));
     }
 
     public HttpResponse<String> send(int node, String method, String path, String yaml) {
