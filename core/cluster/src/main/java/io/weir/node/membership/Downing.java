@@ -6,11 +6,16 @@ import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.internals.pekko.IsolatedSideStays;
 import io.weir.node.log.LogStatus;
+import io.weir.node.log.Peer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
 
 /**
  * Removes unreachable members using {@link IsolatedSideStays}. Pekko rejects joining nodes whose provider or strategy
@@ -42,17 +47,35 @@ final class Downing {
                     (ExtendedActorSystem) system.classicSystem(),
                     plain.getDuration(STABLE_AFTER),
                     overload,
-                    () -> CoreLog.get(system)
-                            .status()
-                            .filter(LogStatus::hasLog)
-                            .map(status -> hasVoters(status, Members.of(system))));
+                    alsoHere -> log(system).map(status -> hasVoters(status, Members.of(system), alsoHere)),
+                    member -> Members.of(system).ended().contains(Members.id(member))
+                            || log(system)
+                                    .filter(status -> hasRestarted(
+                                            Members.name(member),
+                                            member.uniqueAddress().longUid(),
+                                            status.alive()))
+                                    .isPresent());
         }
     }
 
+    private static Optional<LogStatus> log(ActorSystem<?> system) {
+        return CoreLog.get(system).status().filter(LogStatus::hasLog);
+    }
+
+    /** Whether the node of this name runs, but only as another incarnation. It may wait for the removal of the old one. */
+    static boolean hasRestarted(String name, long incarnation, List<Peer> alive) {
+        List<Peer> named =
+                alive.stream().filter(peer -> peer.name().equals(name)).toList();
+        return !named.isEmpty()
+                && named.stream().noneMatch(peer -> peer.presence().incarnation() == incarnation);
+    }
+
     /** Voters that have restarted count too: they cannot join until the members that are gone have been removed. */
-    private static boolean hasVoters(LogStatus status, Members members) {
+    private static boolean hasVoters(LogStatus status, Members members, Predicate<Member> alsoHere) {
         Map<Long, Boolean> reachable = members.cores().stream()
-                .collect(Collectors.toMap(core -> core.uniqueAddress().longUid(), members::isReachable));
+                .collect(Collectors.toMap(
+                        core -> core.uniqueAddress().longUid(),
+                        core -> members.isReachable(core) || alsoHere.test(core)));
         long here = status.voters().stream()
                 .filter(voter -> reachable.getOrDefault(voter.incarnation(), voter.alive() && status.hasLeader()))
                 .count();

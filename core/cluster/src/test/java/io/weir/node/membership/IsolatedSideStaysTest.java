@@ -3,15 +3,20 @@ package io.weir.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.internals.pekko.IsolatedSideStays;
+import io.weir.node.log.History;
+import io.weir.node.log.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.Reachability;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.util.Version;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,8 +25,21 @@ final class IsolatedSideStaysTest {
     private long now;
     private final Downing.Overload overload = new Downing.Overload(0);
     private Optional<Boolean> hasVoters = Optional.empty();
+    /** The unreachable voter that makes the majority. */
+    private Optional<Member> decisive = Optional.empty();
+
+    private final List<Member> ended = new ArrayList<>();
     private final IsolatedSideStays strategy = new IsolatedSideStays(
-            "default", member(1, MemberStatus.up()).uniqueAddress(), () -> now, overload, () -> hasVoters);
+            "default",
+            member(1, MemberStatus.up()).uniqueAddress(),
+            () -> now,
+            overload,
+            this::hasVoters,
+            ended::contains);
+
+    private Optional<Boolean> hasVoters(Predicate<Member> alsoHere) {
+        return decisive.map(alsoHere::test).or(() -> hasVoters);
+    }
 
     private static Member member(int number, MemberStatus status) {
         return new Member(
@@ -107,17 +125,99 @@ final class IsolatedSideStaysTest {
 
     @Test
     void membersThatReportEachOtherAreRemovedOnlyIfItLasts() {
-        Member second = member(2, MemberStatus.up());
-        Member third = member(3, MemberStatus.up());
         strategy.add(member(1, MemberStatus.up()));
-        strategy.addUnreachable(second);
-        strategy.addUnreachable(third);
-        strategy.setReachability(org.apache.pekko.cluster.Reachability.empty()
-                .unreachable(second.uniqueAddress(), third.uniqueAddress())
-                .unreachable(third.uniqueAddress(), second.uniqueAddress()));
+        strategy.addUnreachable(member(2, MemberStatus.up()));
+        strategy.addUnreachable(member(3, MemberStatus.up()));
+        report("2>3 3>2");
         assertThat(removed()).isEmpty();
         now += Duration.ofSeconds(30).toNanos();
         assertThat(removed()).containsExactly("10.0.0.2", "10.0.0.3");
+    }
+
+    @Test
+    void twoCrashesInARowAreNoIndirectConnection() {
+        hasVoters = Optional.of(true);
+        reportTwoCrashes("1>2 1>3 4>2 4>3");
+        assertThat(removed()).containsExactly("10.0.0.2", "10.0.0.3");
+    }
+
+    @Test
+    void aMemberThatAnotherOneStillReachesHasMoreTime() {
+        hasVoters = Optional.of(true);
+        reportTwoCrashes("1>2 1>3");
+        assertThat(removed()).isEmpty();
+    }
+
+    @Test
+    void aNodeWithoutALogDoesNotTrustItsSideAfterTwoCrashes() {
+        reportTwoCrashes("1>2 1>3 4>2 4>3");
+        assertThat(removed()).isEmpty();
+    }
+
+    /** Of four members, 3 has reported 2 before it failed itself. */
+    private void reportTwoCrashes(String further) {
+        strategy.add(member(1, MemberStatus.up()));
+        strategy.add(member(4, MemberStatus.up()));
+        strategy.addUnreachable(member(2, MemberStatus.up()));
+        strategy.addUnreachable(member(3, MemberStatus.up()));
+        report("3>2 " + further);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3>2 1>3, 10.0.0.3", "3>2 1>3 1>2,", "3>2 2>3,", "1>3,"})
+    void aVoterCountsIfOnlyALostMemberReportsIt(String reports, @Nullable String lost) {
+        decisive = Optional.of(member(2, MemberStatus.up()));
+        strategy.add(member(1, MemberStatus.up()));
+        strategy.addUnreachable(member(2, MemberStatus.up()));
+        strategy.addUnreachable(member(3, MemberStatus.up()));
+        report(reports);
+        assertThat(removed()).isEqualTo(lost == null ? List.of() : List.of(lost));
+    }
+
+    /** @param reports such as {@code 1>2} for "1 reports 2 as unreachable" */
+    private void report(String reports) {
+        Reachability all = Reachability.empty();
+        for (String report : reports.split(" ", -1)) {
+            all = all.unreachable(address(report.charAt(0)), address(report.charAt(2)));
+        }
+        strategy.setReachability(all);
+    }
+
+    private static UniqueAddress address(char number) {
+        return member(number - '0', MemberStatus.up()).uniqueAddress();
+    }
+
+    @Test
+    void anOverloadedNodeRemovesMembersThatHaveEnded() {
+        hasVoters = Optional.of(true);
+        overload.notice(now);
+        strategy.add(member(1, MemberStatus.up()));
+        strategy.addUnreachable(member(2, MemberStatus.up()));
+        strategy.addUnreachable(member(3, MemberStatus.up()));
+        strategy.addUnreachable(member(4, MemberStatus.joining()));
+        ended.addAll(List.of(member(3, MemberStatus.up()), member(4, MemberStatus.joining())));
+        assertThat(removed()).containsExactly("10.0.0.3", "10.0.0.4");
+    }
+
+    @Test
+    void aNodeHasRestartedIfOnlyAnotherIncarnationHasItsName() {
+        assertThat(Downing.hasRestarted("a", 1, List.of(peer("a", 2)))).isTrue();
+        assertThat(Downing.hasRestarted("a", 1, List.of(peer("a", 2), peer("a", 1))))
+                .isFalse();
+        assertThat(Downing.hasRestarted("a", 1, List.of(peer("b", 2)))).isFalse();
+    }
+
+    private static Peer peer(String name, long incarnation) {
+        return new Peer(
+                "",
+                "",
+                name,
+                new History("", 0),
+                new Peer.Presence(incarnation, false, false, false),
+                Peer.Phase.RUNNING,
+                Peer.Role.APART,
+                0,
+                0);
     }
 
     @Test

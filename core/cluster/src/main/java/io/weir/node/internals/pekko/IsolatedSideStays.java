@@ -2,11 +2,12 @@ package io.weir.node.internals.pekko;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
@@ -32,10 +33,15 @@ public final class IsolatedSideStays extends DowningStrategy {
     /** How long a removal is put off when the member may only be slow. */
     private static final long OVERLOAD_PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
+    private final UniqueAddress self;
     private final LongSupplier nanos;
     private final LocalHealth overload;
-    private final Supplier<Optional<Boolean>> hasVoters;
+    private final Voters voters;
+    private final Predicate<Member> hasEnded;
     private final Map<UniqueAddress, Long> silentSince = new HashMap<>();
+
+    /** As of the last decision. */
+    private boolean hasLog;
 
     /** Whether missing heartbeats may be caused by overload. */
     public interface LocalHealth {
@@ -45,19 +51,30 @@ public final class IsolatedSideStays extends DowningStrategy {
         boolean isRecent(long nowNanos);
     }
 
+    /** The voters of the log. */
+    public interface Voters {
+        /**
+         * Whether most of them are on this side. Empty without a log, and then most members decide, or the lowest address.
+         *
+         * @param alsoHere the members that count although Pekko lists them as unreachable
+         */
+        Optional<Boolean> haveMajority(Predicate<Member> alsoHere);
+    }
+
     /**
      * Starts a split-brain resolver with this strategy.
      *
-     * @param hasVoters whether most voters are on this side; empty without a log, and then most members decide, or the lowest address
+     * @param hasEnded whether a member is known to be gone, and not just slow
      */
     public static void start(
             ExtendedActorSystem system,
             Duration stableAfter,
             LocalHealth overload,
-            Supplier<Optional<Boolean>> hasVoters) {
+            Voters voters,
+            Predicate<Member> hasEnded) {
         Cluster cluster = Cluster.get(system);
         IsolatedSideStays strategy = new IsolatedSideStays(
-                cluster.selfDataCenter(), cluster.selfUniqueAddress(), System::nanoTime, overload, hasVoters);
+                cluster.selfDataCenter(), cluster.selfUniqueAddress(), System::nanoTime, overload, voters, hasEnded);
         FiniteDuration stable = FiniteDuration.apply(stableAfter.toMillis(), TimeUnit.MILLISECONDS);
         system.systemActorOf(SplitBrainResolver.props(stable, strategy), "weir-downing");
     }
@@ -67,11 +84,14 @@ public final class IsolatedSideStays extends DowningStrategy {
             UniqueAddress self,
             LongSupplier nanos,
             LocalHealth overload,
-            Supplier<Optional<Boolean>> hasVoters) {
+            Voters voters,
+            Predicate<Member> hasEnded) {
         super(dataCenter, self);
+        this.self = self;
         this.nanos = nanos;
         this.overload = overload;
-        this.hasVoters = hasVoters;
+        this.voters = voters;
+        this.hasEnded = hasEnded;
     }
 
     @Override
@@ -88,14 +108,15 @@ public final class IsolatedSideStays extends DowningStrategy {
 
     @Override
     public Decision decide() {
-        Optional<Boolean> voters = hasVoters.get();
-        if (voters.isPresent() && !voters.get()) {
+        Optional<Boolean> majority = voters.haveMajority(this::isOnlyMissedByLostMembers);
+        hasLog = majority.isPresent();
+        if (hasLog && !majority.get()) {
             return DowningStrategy.DownReachable$.MODULE$;
         }
         if (hasIndirectlyConnected()) {
             return DowningStrategy.DownIndirectlyConnected$.MODULE$;
         }
-        if (voters.isPresent()) {
+        if (hasLog) {
             return DowningStrategy.DownUnreachable$.MODULE$;
         }
         // Count joining and leaving members pessimistically: fewest on this side, most on the other.
@@ -138,19 +159,59 @@ public final class IsolatedSideStays extends DowningStrategy {
             return scala.collection.immutable.Set$.MODULE$.empty();
         }
         long now = nanos.getAsLong();
-        Set<UniqueAddress> down = super.nodesToDown(decision);
-        // Members that report each other as unreachable are alive. Pekko would remove all of them.
-        boolean doubtful = overload.isRecent(now) || decision.isIndirectlyConnected();
+        Set<UniqueAddress> down = candidates(decision);
         silentSince.keySet().removeIf(node -> !unreachable().contains(node));
         for (Member member : CollectionConverters.asJava(allMembersInDC())) {
             if (down.contains(member.uniqueAddress())) {
                 long silent = now - silentSince.computeIfAbsent(member.uniqueAddress(), node -> now);
-                // Members that were never up serve no traffic and own nothing that others wait for.
-                long patience =
-                        doubtful ? OVERLOAD_PATIENCE_NANOS : joining().contains(member) ? JOINING_PATIENCE_NANOS : 0;
-                down = silent < patience ? down.excl(member.uniqueAddress()) : down;
+                down = silent < patienceNanos(member, decision, now) ? down.excl(member.uniqueAddress()) : down;
             }
         }
         return down;
+    }
+
+    /**
+     * The reports of a member outlast its crash, so Pekko takes two crashes in a row for an indirect connection. Its own choice then
+     * fails with an exception, and nobody would ever be removed.
+     */
+    private Set<UniqueAddress> candidates(Decision decision) {
+        Set<UniqueAddress> unreachable = super.nodesToDown(DowningStrategy.DownUnreachable$.MODULE$);
+        boolean mayBeMinority = decision.isIndirectlyConnected() && !hasLog;
+        return mayBeMinority ? unreachable.intersect(indirectlyConnected()).toSet() : unreachable;
+    }
+
+    private long patienceNanos(Member member, Decision decision, long now) {
+        // Members that report each other as unreachable are alive. Pekko would remove all of them.
+        if (decision.isIndirectlyConnected() && !(hasLog && isMissedByAll(member))) {
+            return OVERLOAD_PATIENCE_NANOS;
+        }
+        if (hasEnded.test(member)) {
+            return 0;
+        }
+        if (overload.isRecent(now)) {
+            return OVERLOAD_PATIENCE_NANOS;
+        }
+        // Members that were never up serve no traffic and own nothing that others wait for.
+        return joining().contains(member) ? JOINING_PATIENCE_NANOS : 0;
+    }
+
+    /** A member that was silent for a moment stays unreachable if a node that has reported it fails before it withdraws the report. */
+    private boolean isOnlyMissedByLostMembers(Member member) {
+        List<Member> reporters = CollectionConverters.asJava(allMembersInDC()).stream()
+                .filter(observer -> misses(observer, member))
+                .toList();
+        return !reporters.isEmpty() && reporters.stream().allMatch(this::isMissedByAll);
+    }
+
+    /** Whether this node and all reachable members report it. */
+    private boolean isMissedByAll(Member member) {
+        return CollectionConverters.asJava(allMembersInDC()).stream()
+                .filter(observer -> observer.uniqueAddress().equals(self)
+                        || observer.status().equals(MemberStatus.up()) && !unreachable(observer))
+                .allMatch(observer -> misses(observer, member));
+    }
+
+    private boolean misses(Member observer, Member subject) {
+        return !reachability().isReachable(observer.uniqueAddress(), subject.uniqueAddress());
     }
 }
