@@ -140,13 +140,12 @@ class CheckerTest {
 
     @Test
     void aStartCountsFromWhenTheProcessListensAlsoIfItsClockIsSetMeanwhile() {
-        History history = new History(Pace.FIXED);
-        List.of(
-                        fault(1, Kind.KILL.of(C1)),
-                        fault(2, Kind.START.of(C1)),
-                        fault(3, Kind.STEP_CLOCK.of(C1)),
-                        new Listening(9_000, C1))
-                .forEach(history::add);
+        History history = history(
+                Pace.FIXED,
+                fault(1, Kind.KILL.of(C1)),
+                fault(2, Kind.START.of(C1)),
+                fault(3, Kind.STEP_CLOCK.of(C1)),
+                new Listening(9_000, C1));
         Timeline timeline = new Timeline(history);
 
         assertThat(List.of(timeline.recovered(23_000, 23_100), timeline.recovered(25_000, 25_100)))
@@ -189,6 +188,7 @@ class CheckerTest {
     @Test
     void aReportHasTheFirstViolationWithTheFaultsBeforeIt() {
         History history = history(
+                Pace.FIXED,
                 change(0, C1, Operation.ADD, 201),
                 fault(1, Kind.KILL.of(C1)),
                 read(2, C2, 200),
@@ -235,23 +235,39 @@ class CheckerTest {
     @ParameterizedTest
     @CsvSource({"FIXED, 16, true", "FIXED, 18, false", "ADAPTED, 44, true", "ADAPTED, 46, false"})
     void aNodeThatListensAfterTwoSecondsHasToBecomeReady(Pace pace, long second, boolean allowed) {
-        History history = new History(pace);
-        history.add(fault(-1, Fault.Kind.KILL.of(E1)));
-        history.add(fault(0, Fault.Kind.START.of(E1)));
-        history.add(new Event.Listening(2_000, E1));
-        history.add(new Event.Status(1000 * second, 1000 * second + 10, E1, 503, false, 0, List.of(), List.of()));
+        History history = history(
+                pace,
+                fault(-1, Kind.KILL.of(E1)),
+                fault(0, Kind.START.of(E1)),
+                new Listening(2_000, E1),
+                new Event.Status(1000 * second, 1000 * second + 10, E1, 503, false, 0, List.of(), List.of()));
 
         assertThat(Checker.check(history))
                 .extracting(Violation::promise)
                 .isEqualTo(allowed ? List.of() : List.of(Promise.AGREEMENT));
     }
 
-    private static Set<Promise> broken(Event... events) {
-        return Checker.check(history(events)).stream().map(Violation::promise).collect(Collectors.toSet());
+    @Test
+    void anAdaptedStartCountsFromWhenTheNodeIsReady() {
+        History history = history(
+                Pace.ADAPTED,
+                fault(1, Kind.KILL.of(C1)),
+                fault(2, Kind.START.of(C1)),
+                new Listening(4_000, C1),
+                new Event.Ready(9_000, C1));
+
+        assertThat(new Timeline(history).last(60_000, fault -> fault.kind().isStart()))
+                .isEqualTo(9_000);
     }
 
-    private static History history(Event... events) {
-        History history = new History(Pace.FIXED);
+    private static Set<Promise> broken(Event... events) {
+        return Checker.check(history(Pace.FIXED, events)).stream()
+                .map(Violation::promise)
+                .collect(Collectors.toSet());
+    }
+
+    private static History history(Pace pace, Event... events) {
+        History history = new History(pace);
         Stream.of(events).forEach(history::add);
         return history;
     }

@@ -71,16 +71,16 @@ final class Experiment {
         System.exit(status);
     }
 
-    private static boolean inside(Path folder, boolean ext4, String name, List<String> seedAndMinutes)
+    private static boolean inside(Path folder, boolean ext4, String name, List<String> scheduleWords)
             throws IOException {
         // Each response of a backend would wait for a delayed acknowledgement.
         System.setProperty("sun.net.httpserver.nodelay", "true");
-        long seed = seedAndMinutes.isEmpty() ? 0 : Long.parseLong(seedAndMinutes.get(0));
-        Optional<Schedule> schedule = seedAndMinutes.stream()
+        long seed = scheduleWords.isEmpty() ? 0 : Long.parseLong(scheduleWords.get(0));
+        Optional<Schedule> schedule = scheduleWords.stream()
                 .skip(1)
                 .findFirst()
                 .map(minutes -> Schedule.of(seed, Duration.ofMinutes(Integer.parseInt(minutes))));
-        boolean adapted = schedule.isPresent() ? seedAndMinutes.contains("adapted") : !name.equals(SABOTAGE);
+        boolean adapted = schedule.isPresent() ? scheduleWords.contains("adapted") : !name.equals(SABOTAGE);
         Pace pace = adapted ? Pace.ADAPTED : Pace.FIXED;
         try (Run run = new Run(
                 folder,
@@ -106,7 +106,7 @@ final class Experiment {
             Report report = Report.of(
                     schedule.isEmpty()
                             ? name
-                            : name + " (./weir test --faults " + String.join(" ", seedAndMinutes) + ")",
+                            : name + " (./weir test --faults " + String.join(" ", scheduleWords) + ")",
                     run.history,
                     name.equals(SABOTAGE) ? Sabotage.EXPECTED : KnownFailures.of(name));
             if (name.equals(SABOTAGE)) {

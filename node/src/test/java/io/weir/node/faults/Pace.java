@@ -13,18 +13,25 @@ enum Pace {
      * The {@link Workload} sends five times a second, and a start counts when the process listens. On a slow machine the work piles
      * up, until nodes get no processor for seconds.
      */
-    FIXED,
+    FIXED(15_000),
 
     /**
      * For runs that must also pass on a slow machine. The workload waits up to a second while the machine is overloaded, and a
      * start counts when the node is ready.
      */
-    ADAPTED;
+    ADAPTED(30_000);
 
     private static final long TICK_MILLIS = 200;
     private static final long MAX_TICK_MILLIS = 1_000;
     private static final long LOOK_MILLIS = 50;
     private static final int MAX_THREADS_PER_PROCESSOR = 3;
+
+    /** A start counts as a repair after this time at the latest. */
+    final long maxStartMillis;
+
+    Pace(long maxStartMillis) {
+        this.maxStartMillis = maxStartMillis;
+    }
 
     void awaitTick() {
         Await.sleep(TICK_MILLIS);

@@ -116,15 +116,16 @@ final class Timeline {
 
     Timeline(History history) {
         injected = history.all(Injected.class);
-
+        readies = history.all(Ready.class);
+        List<Listening> listenings = history.all(Listening.class);
         faults = injected.stream()
                 .flatMap(event -> !event.fault().kind().isStart()
                         ? Stream.of(event)
                         : event.fault().hosts().stream()
-                                .map(host -> new Injected(booted(event, host, history), Kind.START.of(host))))
+                                .map(host -> new Injected(
+                                        booted(event, host, history.pace, listenings), Kind.START.of(host))))
                 .sorted(Comparator.comparingLong(Injected::at))
                 .toList();
-        readies = history.all(Ready.class);
         State state = State.WHOLE;
         states.put(Long.MIN_VALUE, state);
         for (Injected event : faults) {
@@ -134,11 +135,10 @@ final class Timeline {
     }
 
     /** JVMs that share few cores are slow to start. So a start counts later, as the {@link Pace} says, unless that takes too long. */
-    private long booted(Injected start, Host host, History history) {
-        boolean fixed = history.pace == Pace.FIXED;
-        Stream<? extends Event> booted = fixed
-                ? history.all(Listening.class).stream().filter(event -> event.host() == host)
-                : history.all(Ready.class).stream().filter(event -> event.host() == host);
+    private long booted(Injected start, Host host, Pace pace, List<Listening> listenings) {
+        Stream<? extends Event> booted = pace == Pace.FIXED
+                ? listenings.stream().filter(event -> event.host() == host)
+                : readies.stream().filter(event -> event.host() == host);
         return Stream.concat(
                         booted.filter(event -> event.at() >= start.at()),
                         injected.stream()
@@ -146,7 +146,7 @@ final class Timeline {
                                         && interrupts(event.fault().kind())
                                         && event.fault().hosts().contains(host)))
                 .mapToLong(Event::at)
-                .reduce(start.at() + (fixed ? 1 : 2) * RECOVERY_MILLIS, Math::min);
+                .reduce(start.at() + pace.maxStartMillis, Math::min);
     }
 
     private static boolean interrupts(Kind kind) {

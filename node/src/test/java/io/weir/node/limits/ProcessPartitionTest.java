@@ -23,7 +23,6 @@ import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -286,12 +285,10 @@ class ProcessPartitionTest {
 
         /** Repeats a change while the writer moves. Returns the nodes that are missing. */
         private List<String> change(String body) {
-            List<HttpResponse<String>> responses = new ArrayList<>();
-            Await.until(() -> "the change: " + responses.get(0).body(), () -> {
-                responses.add(0, cluster.tryPut(0, document(load, body)));
-                return responses.get(0).statusCode() == 200;
-            });
-            return missing(responses.get(0));
+            return missing(Await.result(
+                    HttpResponse::body,
+                    () -> cluster.tryPut(0, document(load, body)),
+                    response -> response.statusCode() == 200));
         }
 
         private static List<String> missing(HttpResponse<String> response) {

@@ -407,12 +407,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** A cold node on a busy machine can need longer to compile a change than it may. Nothing is changed then, so it is sent again. */
     private static HttpResponse<String> untilStaged(Supplier<HttpResponse<String>> change) {
-        List<HttpResponse<String>> responses = new ArrayList<>();
-        Await.until(() -> "a change that is staged in time", () -> {
-            responses.add(0, change.get());
-            return !responses.get(0).body().contains("did not stage it in time. Nothing was changed");
-        });
-        return responses.get(0);
+        return Await.result(HttpResponse::body, change, response -> !response.body()
+                .contains("did not stage it in time. Nothing was changed"));
     }
 
     public HttpResponse<String> tryPut(int node, String document) {

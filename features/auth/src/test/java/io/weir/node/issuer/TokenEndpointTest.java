@@ -31,7 +31,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -116,14 +115,14 @@ class TokenEndpointTest {
 
     /** The search for a new key takes a random time, which on a busy machine can be longer than a request waits. */
     private static WireMessage send(TestGateway to, Function<WireClient, WireMessage> request) {
-        List<WireMessage> responses = new ArrayList<>();
-        Await.until(() -> "a signing key", () -> {
-            try (WireClient client = to.client()) {
-                responses.add(0, request.apply(client));
-            }
-            return !responses.get(0).body().contains("urn:weir:problem:undecided");
-        });
-        return responses.get(0);
+        return Await.result(
+                WireMessage::body,
+                () -> {
+                    try (WireClient client = to.client()) {
+                        return request.apply(client);
+                    }
+                },
+                response -> !response.body().contains("urn:weir:problem:undecided"));
     }
 
     private static WireMessage post(TestGateway to, String headers, String form) {

@@ -1,9 +1,13 @@
 package io.weir.policy.api.testkit;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Waiting on a condition, with a bound. */
@@ -25,6 +29,17 @@ public final class Await {
             // Frequent polling would take the CPU from what is awaited.
             sleep(Math.max(BRIEF_MILLIS, Math.min(MAX_PAUSE_MILLIS, waited.toMillis() / 32)));
         }
+    }
+
+    /** Repeats an attempt until its result is accepted, and returns that result. Fails with the last one. */
+    public static <T> T result(Function<T, String> what, Supplier<T> attempt, Predicate<T> accepted) {
+        Deque<T> results = new ArrayDeque<>();
+        until(() -> what.apply(results.getLast()), () -> {
+            results.clear();
+            results.add(attempt.get());
+            return accepted.test(results.getLast());
+        });
+        return results.getLast();
     }
 
     /** What a counter that has moved stands at when nothing moves any more. */
