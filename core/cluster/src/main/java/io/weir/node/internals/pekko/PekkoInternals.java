@@ -115,6 +115,7 @@ public final class PekkoInternals {
                 method(strategy, Set.class, "nodesToDown", Decision.class),
                 method(strategy, void.class, "addReachable", Member.class),
                 method(strategy, boolean.class, "hasIndirectlyConnected"),
+                method(strategy, Set.class, "indirectlyConnected"),
                 method(strategy, Reachability.class, "reachability"),
                 method(strategy, SortedSet.class, "allMembersInDC"),
                 method(strategy, SortedSet.class, "members"),
