@@ -55,6 +55,7 @@ class ProcessDamageTest {
 
     private int tools;
     private int requests;
+    private int fillers;
 
     private interface Fault {
         /** Returns the damaged file or table. */
@@ -179,8 +180,18 @@ class ProcessDamageTest {
         Object before = Files.getAttribute(file, "fileKey");
         for (int i = 0; before.equals(Files.getAttribute(file, "fileKey")); i++) {
             assertThat(i).as("changes without a snapshot").isLessThan(1_000);
-            cluster.send(node, "PUT", "/v1/consumers/filler-" + i, "application/json", "{}");
+            cluster.send(node, "PUT", "/v1/consumers/filler-" + fillers++, "application/json", "{}");
         }
+    }
+
+    /** Until a snapshot names the table's file, the log has all rows itself, and a node starts without that file. */
+    private void writeUntilTableIsNeeded(int node) throws IOException {
+        writeUntilSnapshot(node);
+        Await.until(() -> "the file of the table on node " + node, () -> cluster.get(node, "/metrics")
+                .contains("weir_table_bytes{table=\"consumers\"}"));
+        // The first snapshot may have been taken before the file was complete.
+        writeUntilSnapshot(node);
+        writeUntilSnapshot(node);
     }
 
     private void recoverWithoutAMajority() throws IOException {
@@ -274,9 +285,8 @@ class ProcessDamageTest {
                             .mapToObj(i -> "c-" + i + "," + key(i) + "\n")
                             .collect(Collectors.joining("", "name,api-key\n", "")));
             weir(0, "consumer import many.csv");
-            // Enough entries for a snapshot that names the table's file.
-            for (int i = 0; i < 20; i++) {
-                cluster.send(0, "PUT", "/v1/consumers/later-" + i, "application/json", "{}");
+            for (int node = 0; node < nodes; node++) {
+                writeUntilTableIsNeeded(node);
             }
             filled = true;
             return cluster;
