@@ -6,17 +6,14 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match;
 import io.weir.config.parse.ConfigText;
-import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
 import io.weir.policy.api.Filter;
-import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,8 +31,6 @@ public final class RouteInspector {
     private static final int MAX_CANDIDATES = 20;
     private static final int MAX_EXAMINED = 2_000;
     private static final int MAX_HEADERS = 8;
-
-    private static final Match ANY = new Match(List.of(), "/**", List.of(), List.of(), List.of(), List.of());
 
     private final List<RouteSpec> specs;
     private final List<RoutePlan> plans;
@@ -101,16 +96,15 @@ public final class RouteInspector {
     public List<ExplainReport.Candidate> candidates(RequestHead head, @Nullable RoutePlan chosen) {
         record Examined(RouteSpec spec, int distance, List<String> failures) {}
         String path = head.text(head.pathStart(), head.pathEnd());
-        Map<List<String>, Boolean> hosts = new HashMap<>();
+        ConditionCheck check = new ConditionCheck(head);
         List<Examined> nearest = specs.stream()
-                .map(spec -> {
-                    boolean host = hosts.computeIfAbsent(
-                            spec.match().hosts(), names -> matches(ANY.at(names, ANY.path()), head));
-                    return new Examined(spec, distance(spec.match().path(), path) + (host ? 0 : 1), List.of());
-                })
+                .map(spec -> new Examined(
+                        spec,
+                        distance(spec.match().path(), path) + (check.missesHost(spec.match()) ? 1 : 0),
+                        List.of()))
                 .sorted(Comparator.comparingInt(Examined::distance))
                 .limit(MAX_EXAMINED)
-                .map(one -> new Examined(one.spec, one.distance, failures(one.spec.match(), head)))
+                .map(one -> new Examined(one.spec, one.distance, check.failures(one.spec.match())))
                 .sorted(Comparator.comparingInt(one -> one.failures.size()))
                 .toList();
         int priority = nearest.stream()
@@ -172,100 +166,5 @@ public final class RouteInspector {
                 || pattern.startsWith("**", same)
                 || pattern.startsWith("/**", same);
         return open ? 0 : 2 + path.length() - same;
-    }
-
-    /** Each condition is put to the router by itself, so that this cannot disagree with it. */
-    private static List<String> failures(Match match, RequestHead head) {
-        Map<String, Match> conditions = new LinkedHashMap<>();
-        List<String> any = List.of();
-        List<Match.FieldMatch> none = List.of();
-        conditions.put("the host is not " + String.join(" or ", match.hosts()), ANY.at(match.hosts(), ANY.path()));
-        conditions.put(
-                "the path does not match " + match.pathText(),
-                new Match(any, match.path(), any, none, none, any, none, match.pathRegex(), 0, Match.Extras.NONE));
-        conditions.put(
-                "the method is not " + String.join(" or ", match.methods()),
-                with(
-                        match.methods(),
-                        new Match.Extras(
-                                0,
-                                match.extras().strictMethods(),
-                                any,
-                                any,
-                                Optional.empty(),
-                                Optional.empty(),
-                                List.of())));
-        conditions.put(
-                "the listener is not " + String.join(" or ", match.listeners()),
-                new Match(any, ANY.path(), any, none, none, match.listeners()));
-        match.headers()
-                .forEach(field -> conditions.put(
-                        needs("header", field), new Match(any, ANY.path(), any, List.of(field), none, any)));
-        match.query()
-                .forEach(field -> conditions.put(
-                        needs("query parameter", field), new Match(any, ANY.path(), any, none, List.of(field), any)));
-        match.cookies()
-                .forEach(field -> conditions.put(
-                        needs("cookie", field),
-                        new Match(
-                                any,
-                                ANY.path(),
-                                any,
-                                none,
-                                none,
-                                any,
-                                List.of(field),
-                                Optional.empty(),
-                                0,
-                                Match.Extras.NONE)));
-        addExtras(match, conditions);
-        conditions.values().removeIf(condition -> matches(condition, head));
-        return List.copyOf(conditions.keySet());
-    }
-
-    private static void addExtras(Match match, Map<String, Match> conditions) {
-        Match.Extras all = match.extras();
-        List<String> any = List.of();
-        conditions.put(
-                "the site is not " + String.join(" or ", all.sites()),
-                with(any, new Match.Extras(0, false, all.sites(), any, Optional.empty(), Optional.empty(), List.of())));
-        conditions.put(
-                "the client is not in " + String.join(" or ", all.addresses()),
-                with(
-                        any,
-                        new Match.Extras(
-                                0, false, any, all.addresses(), Optional.empty(), Optional.empty(), List.of())));
-        conditions.put(
-                "the scheme is not " + all.scheme().orElse(""),
-                with(any, new Match.Extras(0, false, any, any, all.scheme(), Optional.empty(), List.of())));
-        conditions.put(
-                "the URI does not match " + all.uri().map(Object::toString).orElse(""),
-                with(any, new Match.Extras(0, false, any, any, Optional.empty(), all.uri(), List.of())));
-        conditions.put(
-                "the request is excluded by not",
-                with(any, new Match.Extras(0, false, any, any, Optional.empty(), Optional.empty(), all.not())));
-    }
-
-    private static Match with(List<String> methods, Match.Extras extras) {
-        return new Match(
-                List.of(),
-                ANY.path(),
-                methods,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                0,
-                extras);
-    }
-
-    private static String needs(String kind, Match.FieldMatch field) {
-        return "needs the " + kind + " " + ConfigText.describe(field, ConfigText.Secrets.HIDDEN);
-    }
-
-    private static boolean matches(Match match, RequestHead head) {
-        return match.equals(ANY)
-                || RouteTable.of(List.of(RouteSpec.of(match, 0))).match(head, new RouteMatch()) == 0;
     }
 }
