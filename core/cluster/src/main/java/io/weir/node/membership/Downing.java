@@ -48,18 +48,18 @@ final class Downing {
                     plain.getDuration(STABLE_AFTER),
                     overload,
                     alsoHere -> log(system).map(status -> hasVoters(status, Members.of(system), alsoHere)),
-                    member -> Members.of(system).ended().contains(Members.id(member))
-                            || log(system)
-                                    .filter(status -> hasRestarted(
-                                            Members.name(member),
-                                            member.uniqueAddress().longUid(),
-                                            status.alive()))
-                                    .isPresent());
+                    member -> hasEnded(system, member));
         }
     }
 
     private static Optional<LogStatus> log(ActorSystem<?> system) {
         return CoreLog.get(system).status().filter(LogStatus::hasLog);
+    }
+
+    private static boolean hasEnded(ActorSystem<?> system, Member member) {
+        List<Peer> alive = log(system).map(LogStatus::alive).orElse(List.of());
+        return Members.of(system).ended().contains(Members.id(member))
+                || hasRestarted(Members.name(member), member.uniqueAddress().longUid(), alive);
     }
 
     /** Whether the node of this name runs, but only as another incarnation. It may wait for the removal of the old one. */

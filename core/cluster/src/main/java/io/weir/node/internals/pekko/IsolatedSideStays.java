@@ -212,6 +212,6 @@ public final class IsolatedSideStays extends DowningStrategy {
     }
 
     private boolean misses(Member observer, Member subject) {
-        return !reachability().isReachable(observer.uniqueAddress(), subject.uniqueAddress());
+        return new ReachabilityReports(reachability()).misses(observer, subject);
     }
 }

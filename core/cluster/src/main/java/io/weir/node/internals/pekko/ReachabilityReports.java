@@ -14,7 +14,7 @@ public final class ReachabilityReports {
 
     private final Reachability reports;
 
-    private ReachabilityReports(Reachability reports) {
+    ReachabilityReports(Reachability reports) {
         this.reports = reports;
     }
 
