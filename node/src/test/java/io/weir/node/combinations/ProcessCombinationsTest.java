@@ -40,7 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
 class ProcessCombinationsTest {
-    private static final int PER_REVISION = 250;
+    /** Each call of {@code explain} and {@code access} looks at all routes, so larger revisions make the test slower. */
+    private static final int PER_REVISION = 60;
+
     private static final int THREADS = 6;
     private static final List<String> HELD = List.of("app", "keyed", "failing", "spare");
 
