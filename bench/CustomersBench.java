@@ -93,13 +93,8 @@ final class CustomersBench {
         row("requests that were wrongly rejected", rejected, 0, "");
     }
 
-    /** @param target the most, or if negative the least */
     private void row(String what, double value, double target, String unit) {
-        boolean met = target < 0 ? value >= -target : value <= target;
-        String wanted = (target < 0 ? ">= " : "<= ") + Math.abs(target) + " " + unit;
-        missed |= !met;
-        System.out.printf(Locale.ROOT, "%s: %.2f %s%n", what, value, unit);
-        report.row("what", what, "measured", value, "target", wanted.strip(), "met", met ? "yes" : "NO");
+        missed |= !report.target(what, value, target, unit);
     }
 
     /** With the CLI. Returns the seconds. */

@@ -7,6 +7,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,7 +161,7 @@ final class Lab implements AutoCloseable {
     Process weir(Path home, String port, String configuration, String accessLog, String javaOptions) throws IOException {
         String name = "weir-" + port.toLowerCase(Locale.ROOT);
         ports.put("WEIR", ports.get(port));
-        Path own = Files.move(conf(configuration), work.resolve(name + ".yaml"));
+        Path own = Files.move(conf(configuration), work.resolve(name + ".yaml"), StandardCopyOption.REPLACE_EXISTING);
         String[] command = {
             home.resolve("weir").toString(),
             "node",

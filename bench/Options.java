@@ -26,7 +26,7 @@ record Options(
             usage: weir bench [all|GROUP...|baseline] [--beside DIR]... [--quick] [--rounds N] [--seconds N]
                    weir bench auth|websocket|cache [--quick] [--rounds N] [--seconds N]
                    weir bench cluster [ROW...] [--quick]
-                   weir bench budget|customers|kubernetes [--quick]
+                   weir bench budget|customers|steady|kubernetes [--quick]
                    weir bench overload [ROW...] [--quick] [--only-weir]
               all                Weir beside the nginx and HAProxy on the PATH, against its targets; in these groups:
                 plain, full              HTTP/1.1, without and with gateway policies
@@ -54,6 +54,7 @@ record Options(
                 node                     one node gets three times its own capacity
               budget             3 nodes: what a budget and an idempotency key add to the median request
               customers          3 nodes with 1,000,000 stored consumers (--quick: a tenth), rates and quotas, against their targets
+              steady             delays beside HAProxy with 20,000 routes, 100,000 users and changes (--quick: a tenth), against their targets
               kubernetes         the controller on 3 nodes with 1,000 and 5,000 routes (--quick: a tenth), against its targets
               --dist DIR         measure this distribution, and build nothing
               --beside DIR       also measure this distribution, such as an earlier release""";
@@ -85,7 +86,7 @@ record Options(
                 continue;
             }
             switch (args[i]) {
-                case "all", "baseline", "auth", "websocket", "cache", "cluster", "budget", "customers", "overload", "kubernetes" -> kind = args[i];
+                case "all", "baseline", "auth", "websocket", "cache", "cluster", "budget", "customers", "steady", "overload", "kubernetes" -> kind = args[i];
                 case "--beside" -> {
                     Path other = Path.of(args[++i]).toAbsolutePath().normalize();
                     releases.put(Subject.WEIR + " " + other.getFileName().toString().replaceFirst("^weir-", ""), other);

@@ -36,6 +36,19 @@ final class Report {
         rows.add(row);
     }
 
+    /**
+     * Adds a row, and returns whether the value meets the target.
+     *
+     * @param target the most, or if negative the least
+     */
+    boolean target(String what, double value, double target, String unit) {
+        boolean met = target < 0 ? value >= -target : value <= target;
+        String wanted = (target < 0 ? ">= " : "<= ") + Math.abs(target) + " " + unit;
+        System.out.printf(Locale.ROOT, "%s: %.2f %s%n", what, value, unit);
+        row("what", what, "measured", value, "target", wanted.strip(), "met", met ? "yes" : "NO");
+        return met;
+    }
+
     void write(String suffix) throws IOException {
         print();
         save(suffix);

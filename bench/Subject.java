@@ -55,6 +55,11 @@ record Subject(String name, Process process, String url, List<String> headers) {
         return ticks * TICK_MICROS;
     }
 
+    /** The time so far in which the host of this virtual machine has withheld a processor, in microseconds. */
+    static double stolenMicros() throws IOException {
+        return Long.parseLong(Files.readAllLines(Path.of("/proc/stat")).get(0).split(" +")[8]) * TICK_MICROS;
+    }
+
     private static long ticks(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);

@@ -17,7 +17,7 @@ final class TestIdentity {
         Lab.output(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair", "-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", new String(PASSWORD),
-                "-alias", "own", "-keyalg", "EC", "-groupname", "secp256r1", "-validity", "30",
+                "-alias", "own", "-keyalg", "EC", "-groupname", "secp256r1", "-validity", "365",
                 "-dname", "CN=localhost", "-ext", "san=dns:localhost,ip:127.0.0.1");
         try {
             KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD);
@@ -31,7 +31,7 @@ final class TestIdentity {
         }
     }
 
-    private static String pem(String kind, byte[] der) {
+    static String pem(String kind, byte[] der) {
         String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
         return "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n";
     }

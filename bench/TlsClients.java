@@ -51,13 +51,18 @@ final class TlsClients implements AutoCloseable {
     /** The resident memory of a connection that has had one request, in KiB. */
     double idleKib(Subject subject, int count) throws IOException, InterruptedException {
         double before = settledKib(subject);
+        hold(subject, count);
+        double kib = (settledKib(subject) - before) / count;
+        call("close", subject, "0");
+        return kib;
+    }
+
+    /** Opens connections that have had one request. They stay open until the next call. */
+    void hold(Subject subject, int count) throws IOException {
         String result = call("idle", subject, String.valueOf(count));
         if (Lab.number(result, "open (\\d+)") < count) {
             throw new IOException(subject.name() + " does not keep " + count + " idle connections: " + result);
         }
-        double kib = (settledKib(subject) - before) / count;
-        call("close", subject, "0");
-        return kib;
     }
 
     /** A JVM's garbage is memory that it would have used again. */

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -28,11 +29,12 @@ final class Tokens {
     private final ECKey ec;
     private final RSAKey rsa;
 
-    /** Writes its public keys to {@code jwks.json}. */
+    /** Writes its public keys to {@code jwks.json}, and that of RSA also to {@code rsa.pem}. */
     Tokens(Path folder) throws IOException {
         try {
             ec = new ECKeyGenerator(Curve.P_256).keyID("ec").algorithm(JWSAlgorithm.ES256).generate();
             rsa = new RSAKeyGenerator(2048).keyID("rsa").algorithm(JWSAlgorithm.RS256).generate();
+            Files.writeString(folder.resolve("rsa.pem"), TestIdentity.pem("PUBLIC KEY", rsa.toPublicKey().getEncoded()));
         } catch (JOSEException e) {
             throw new IOException(e);
         }
@@ -53,17 +55,22 @@ final class Tokens {
 
     /** A token nobody has seen, good for an hour. */
     String issue(JWSAlgorithm algorithm) throws IOException {
+        return issue(algorithm, "bench", Duration.ofHours(1));
+    }
+
+    /** A token nobody has seen. */
+    String issue(JWSAlgorithm algorithm, String user, Duration lifetime) throws IOException {
         boolean curve = algorithm.equals(JWSAlgorithm.ES256);
         JWSHeader header = new JWSHeader.Builder(algorithm).keyID(curve ? "ec" : "rsa").build();
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
                 .issuer("https://id.example.com")
-                .subject("bench")
+                .subject(user)
                 .audience("orders")
                 .jwtID(UUID.randomUUID().toString())
                 .claim("groups", List.of("gold"))
                 .claim("scope", "orders:write")
                 .issueTime(new Date())
-                .expirationTime(Date.from(Instant.now().plusSeconds(3600)))
+                .expirationTime(Date.from(Instant.now().plus(lifetime)))
                 .build();
         try {
             JWSSigner signer = curve ? new ECDSASigner(ec) : new RSASSASigner(rsa);
