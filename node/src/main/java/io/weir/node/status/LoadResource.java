@@ -9,9 +9,11 @@ import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
+import io.weir.node.support.CollectorPauses;
 import io.weir.protocol.admin.LoadReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -48,6 +50,7 @@ public final class LoadResource implements AdminExtension {
 
     private LoadReport.Node read(NodeInfo node) {
         NodeResources held = resources.get();
+        LongSummaryStatistics pauses = CollectorPauses.ofProcess().lastMinute();
         return new LoadReport.Node(
                 node.name(),
                 node.version(),
@@ -61,6 +64,8 @@ public final class LoadResource implements AdminExtension {
                 Runtime.getRuntime().availableProcessors(),
                 held.requests(),
                 held.sockets(),
-                held.maxSockets());
+                held.maxSockets(),
+                pauses.getCount(),
+                Math.max(0, pauses.getMax()));
     }
 }

@@ -463,7 +463,7 @@ final class ProcessDashboardTest {
         browser.awaitText("days left", "localhost");
         inspect("certificates");
         press("Nodes");
-        browser.awaitText("this node, leader", "Core nodes 1 of 1 up", "in flight", "✓");
+        browser.awaitText("this node, leader", "Core nodes 1 of 1 up", "in flight", " in the last minute", "✓");
         inspect("nodes");
         press("Audit log");
         browser.click("//tbody/tr[1]//code[.='PUT /v1/certificates/partner']");

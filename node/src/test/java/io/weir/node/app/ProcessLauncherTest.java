@@ -7,10 +7,8 @@ import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,11 +40,11 @@ class ProcessLauncherTest {
             assertThat(node.isAlive()).as(node::output).isTrue();
             Await.until(() -> "optimized code of the data plane", () -> {
                 request(port, 2000);
-                return OPTIMIZED.matcher(jcmd(node, "Compiler.codelist")).find();
+                return OPTIMIZED.matcher(node.jcmd("Compiler.codelist")).find();
             });
             request(port, 2000);
 
-            assertThat(jcmd(node, "VM.flags -all")).containsPattern("BytecodeVerificationRemote += true");
+            assertThat(node.jcmd("VM.flags -all")).containsPattern("BytecodeVerificationRemote += true");
             assertThat(Files.readAllLines(Path.of("/proc/" + node.pid() + "/maps")))
                     .as("the mapped class archive")
                     .anyMatch(line -> line.matches(".*/weir/jvm/node-.*\\.jsa"));
@@ -84,18 +82,6 @@ class ProcessLauncherTest {
             for (int i = 0; i < count; i++) {
                 assertThat(client.get("/via").body()).isEqualTo("there");
             }
-        }
-    }
-
-    private static String jcmd(JvmChild node, String command) {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        try {
-            Process process = new ProcessBuilder(jcmd, Long.toString(node.pid()), command)
-                    .redirectErrorStream(true)
-                    .start();
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -3,10 +3,9 @@ package io.weir.node.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.audit.AuditRows;
+import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.ProcessCluster;
 import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,13 +54,12 @@ record Footprint(int revision, Map<Resource, Long> values, Map<String, Long> cla
         }
     }
 
-    static Footprint of(ProcessCluster cluster, int node, Path dataDir, int revision)
-            throws IOException, InterruptedException {
+    static Footprint of(ProcessCluster cluster, int node, Path dataDir, int revision) {
         List<String> metrics = cluster.get(node, "/metrics")
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
-        Map<String, Long> classes = liveClasses(cluster.node(node).pid());
+        Map<String, Long> classes = liveClasses(cluster.node(node));
         return new Footprint(
                 revision,
                 Map.of(
@@ -86,23 +84,17 @@ record Footprint(int revision, Map<Resource, Long> values, Map<String, Long> cla
     }
 
     /** The JVM skips the collection while native code holds an array, so this takes the smaller of two histograms. */
-    private static Map<String, Long> liveClasses(long pid) throws IOException, InterruptedException {
-        return Collections.min(List.of(histogram(pid), histogram(pid)), Comparator.comparingLong(Footprint::total));
+    private static Map<String, Long> liveClasses(JvmChild node) {
+        return Collections.min(List.of(histogram(node), histogram(node)), Comparator.comparingLong(Footprint::total));
     }
 
     private static long total(Map<String, Long> classes) {
         return classes.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private static Map<String, Long> histogram(long pid) throws IOException, InterruptedException {
-        Process jcmd = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        Long.toString(pid),
-                        "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(jcmd.waitFor()).as(output).isZero();
+    private static Map<String, Long> histogram(JvmChild node) {
+        String output = node.jcmd("GC.class_histogram");
+        assertThat(output).contains("Total");
         return output.lines()
                 .map(HISTOGRAM_LINE::matcher)
                 .filter(Matcher::matches)

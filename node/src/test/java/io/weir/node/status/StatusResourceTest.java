@@ -11,6 +11,7 @@ import io.weir.node.cluster.Voters;
 import io.weir.node.health.FakeHealth;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
+import io.weir.node.support.CollectorPauses;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.ClusterReport;
 import java.time.Instant;
@@ -183,6 +184,17 @@ class StatusResourceTest {
         assertThat(load.path("inFlight").asInt()).isEqualTo(2);
         assertThat(load.path("sockets").asInt()).isEqualTo(3);
         assertThat(load.path("cpuMillis").asLong()).isPositive();
+    }
+
+    @Test
+    void reportsThePausesOfEachNode() throws Exception {
+        CollectorPauses pauses = CollectorPauses.ofProcess();
+        System.gc();
+        Await.until(() -> "a pause", () -> pauses.lastMinute().getCount() > 0);
+        JsonNode load = AdminClient.json(admin.get("/v1/cluster/load")).at("/nodes/0");
+        assertThat(load.path("pauses").asLong()).isPositive();
+        assertThat(pauses.countsByMillis())
+                .containsKey(load.path("longestPauseMillis").asLong(-1));
     }
 
     @ParameterizedTest

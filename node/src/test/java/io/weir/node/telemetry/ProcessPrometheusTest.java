@@ -95,6 +95,10 @@ final class ProcessPrometheusTest {
             while (!empty.isEmpty() && hasData(empty.get(0))) {
                 empty.remove(0);
             }
+            // So little traffic may cause no collection for a minute.
+            if (!empty.isEmpty() && empty.get(0).contains("gc_pause")) {
+                nodes.get(0).jcmd("GC.run");
+            }
             return empty.isEmpty();
         });
 

@@ -2,6 +2,7 @@ package io.weir.node.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,6 +95,19 @@ public final class JvmChild implements AutoCloseable {
 
     public long pid() {
         return process.pid();
+    }
+
+    /** The output of a diagnostic command of its JVM, such as {@code GC.run}. */
+    public String jcmd(String command) {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        try {
+            Process call = new ProcessBuilder(jcmd, Long.toString(pid()), command)
+                    .redirectErrorStream(true)
+                    .start();
+            return new String(call.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public boolean isAlive() {

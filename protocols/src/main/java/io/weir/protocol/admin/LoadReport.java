@@ -1,6 +1,8 @@
 package io.weir.protocol.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /v1/cluster/load}.
@@ -14,7 +16,10 @@ public record LoadReport(List<Node> nodes, List<String> missing) {
      * @param requests HTTP requests that have ended since the start
      * @param cpuMillis processor time since the start
      * @param inFlight requests in progress, including WebSockets
+     * @param pauses of the garbage collector in the last minute; null for a node of 0.4.0
+     * @param longestPauseMillis of those
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Node(
             String name,
             String version,
@@ -24,5 +29,7 @@ public record LoadReport(List<Node> nodes, List<String> missing) {
             int processors,
             int inFlight,
             int sockets,
-            int maxSockets) {}
+            int maxSockets,
+            @Nullable Long pauses,
+            @Nullable Long longestPauseMillis) {}
 }

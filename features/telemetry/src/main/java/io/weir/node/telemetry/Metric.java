@@ -199,6 +199,8 @@ enum Metric {
     JVM_HEAP_MAX("weir.jvm.heap.max", bytes(), "Maximum heap size"),
     JVM_DIRECT_MEMORY("weir.jvm.direct.memory", bytes(), "Memory of the JDK's direct buffers"),
     JVM_GC_PAUSE("weir.jvm.gc.pause", millis(), "Time spent in garbage collections, by collector"),
+    JVM_GC_PAUSE_DURATION(
+            "weir.jvm.gc.pause.duration", micros(), "Pauses in which the garbage collector stops all threads"),
     JVM_GC_RUNS("weir.jvm.gc.runs", "Garbage collections, by collector"),
     JVM_THREADS("weir.jvm.threads", "Live threads"),
     PROCESS_CPU("weir.process.cpu", millis(), "CPU time of the process"),

@@ -2,7 +2,9 @@ package io.weir.node.telemetry;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.weir.node.support.CollectorPauses;
 import io.weir.node.support.OpenFiles;
+import io.weir.node.telemetry.Measure.LatencyBuckets;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -15,7 +17,7 @@ final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    static void report(Instruments to) {
+    static void report(Instruments to, CollectorPauses pauses) {
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         to.count(Metric.PROCESS_CPU, TagSet.Empty(), system.getProcessCpuTime() / NANOS_PER_MILLI);
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -23,6 +25,14 @@ final class ProcessMetrics {
             to.count(Metric.JVM_GC_PAUSE, tags, collector.getCollectionTime());
             to.count(Metric.JVM_GC_RUNS, tags, collector.getCollectionCount());
         }
+        // The histogram exists before the first pause, so that a rate counts that one too.
+        to.record(Metric.JVM_GC_PAUSE_DURATION, TagSet.Empty(), 0, 0);
+        pauses.countsByMillis()
+                .forEach((millis, count) -> to.record(
+                        Metric.JVM_GC_PAUSE_DURATION,
+                        TagSet.Empty(),
+                        LatencyBuckets.bucketOf(millis * NANOS_PER_MILLI),
+                        count));
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         set(to, Metric.JVM_HEAP_USED, heap.getUsed());
         set(to, Metric.JVM_HEAP_MAX, heap.getMax());

@@ -11,6 +11,7 @@ import io.weir.node.state.InUse;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.CollectorPauses;
 import io.weir.node.support.Metrics;
 import io.weir.node.telemetry.Instruments.Family;
 import io.weir.node.telemetry.Instruments.MetricSource;
@@ -42,6 +43,7 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
 
     private final AccessLog accessLog;
     private final RequestRing recent = new RequestRing();
+    private final CollectorPauses pauses = CollectorPauses.ofProcess();
     private final OtlpSettings otlp;
     private final @Nullable OtlpExport export;
     private final List<Runnable> closing = new CopyOnWriteArrayList<>();
@@ -206,7 +208,7 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
         Instruments to = new Instruments();
         series.report(to, System.nanoTime());
         sources.forEach(source -> source.update(to));
-        ProcessMetrics.report(to);
+        ProcessMetrics.report(to, pauses);
         return to;
     }
 

@@ -25,13 +25,17 @@ function useLoad() {
   }, [], 2).data;
 }
 
+const pauses = (load) => (load.pauses === 0 ? 'No pause in the last minute'
+  : `${format.plural(load.pauses, 'pause')} in the last minute, up to ${format.millis(load.longestPauseMillis)}`);
+
 const Tile = ({ node }) => html`<li class="node is-${toneOf(node)}">
   <div class="row spread"><b class="wrap">${node.name}</b><${State} node=${node} /></div>
   <small>${node.gone ?? ([node.self && 'this node', node.leader && 'leader'].filter(Boolean).join(', ') || node.address)}</small>
   ${node.load && html`
     <p><span class="rate">${node.load.cpu == null ? '…' : format.rate(node.load.perSecond)}</span> <span class="muted">requests/s</span></p>
     <div class="row spread"><small>CPU</small>${node.load.cpu == null ? '…' : html`<${Meter} label="CPU of ${node.name}" value=${node.load.cpu} />`}</div>
-    <small>${format.count(node.load.inFlight)} in flight, ${format.plural(node.load.sockets, 'socket')}</small>`}
+    <small>${format.count(node.load.inFlight)} in flight, ${format.plural(node.load.sockets, 'socket')}</small>
+    ${node.load.pauses != null && html`<small title="The garbage collector stops all requests during a pause">${pauses(node.load)}</small>`}`}
 </li>`;
 
 function Picture({ nodes }) {
