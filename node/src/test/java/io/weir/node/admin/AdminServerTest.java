@@ -330,14 +330,39 @@ class AdminServerTest {
     }
 
     @Test
-    void aBodyThatIsTooLargeIsRefused() {
-        // The length alone is sent: a client that goes on sending may meet the connection's end before the answer.
+    void aClientThatAsksFirstNeedNotSendABodyThatIsTooLarge() {
         try (WireClient client = new WireClient(
                 new InetSocketAddress("127.0.0.1", server.address().port()))) {
             client.send("PUT /v1/config HTTP/1.1\r\nHost: " + server.address() + "\r\nAuthorization: Bearer " + TOKEN
                     + "\r\nContent-Type: application/yaml\r\nContent-Length: " + (TextBody.MAX_BYTES + 1)
-                    + "\r\n\r\n");
+                    + "\r\nExpect: 100-continue\r\n\r\n");
             assertThat(client.head().status()).isEqualTo(413);
+        }
+    }
+
+    /** The body is larger than the buffers of the sockets, so a server that stopped reading would make the writing fail. */
+    @ParameterizedTest
+    @CsvSource({"false, true, 413", "true, true, 413", "false, false, 401", "true, false, 401"})
+    void aClientThatSendsTooMuchGetsItsAnswer(boolean chunked, boolean authorized, int status) throws Exception {
+        byte[] body = new byte[2 * (int) TextBody.MAX_BYTES];
+        String head =
+                "PUT /v1/config HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/yaml\r\n"
+                        + (authorized ? "Authorization: Bearer " + TOKEN + "\r\n" : "")
+                        + (chunked
+                                ? "Transfer-Encoding: chunked\r\n\r\n"
+                                : "Content-Length: " + body.length + "\r\n\r\n");
+        try (Socket socket = new Socket("127.0.0.1", server.address().port())) {
+            var out = socket.getOutputStream();
+            out.write(head.getBytes(StandardCharsets.US_ASCII));
+            int chunk = 0x10000;
+            for (int sent = 0; sent < body.length; sent += chunk) {
+                out.write((chunked ? "10000\r\n" : "").getBytes(StandardCharsets.US_ASCII));
+                out.write(body, sent, chunk);
+                out.write((chunked ? "\r\n" : "").getBytes(StandardCharsets.US_ASCII));
+            }
+            out.write((chunked ? "0\r\n\r\n" : "").getBytes(StandardCharsets.US_ASCII));
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 " + status);
         }
     }
 

@@ -134,7 +134,7 @@ class CertificateResourceTest {
     }
 
     @Test
-    void aLargeBodyIsRefusedUnread() throws Exception {
+    void aLargeBodyIsRefused() throws Exception {
         assertThat(put("x", "application/x-pem-file", "x".repeat(200_000)).statusCode())
                 .isEqualTo(413);
     }

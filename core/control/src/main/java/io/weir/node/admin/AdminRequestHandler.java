@@ -57,7 +57,7 @@ final class AdminRequestHandler {
                         attempt.isAudited() ? audit(attempt, response) : CompletableFuture.completedFuture(response));
     }
 
-    /** A body that is too large is not awaited. */
+    /** {@link TextBody} has dealt with a body that is too large. */
     private CompletionStage<HttpResponse> afterBody(HttpRequest request, HttpResponse error) {
         return error.status().intValue() == 413
                 ? CompletableFuture.completedFuture(error)

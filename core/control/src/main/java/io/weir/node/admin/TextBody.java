@@ -2,20 +2,20 @@ package io.weir.node.admin;
 
 import io.weir.config.parse.NamedFiles;
 import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Reads the body of a request as text, bounded in size and time. */
 public final class TextBody {
     public static final long MAX_BYTES = 16 * 1024 * 1024;
-    private static final long BOUND_MILLIS = 30_000;
+    private static final Duration BOUND = Duration.ofSeconds(30);
 
     private TextBody() {}
 
@@ -29,27 +29,28 @@ public final class TextBody {
         return bytes(request, system, max).thenApply(TextBody::text);
     }
 
-    /** The same, without decoding. */
+    /** The same, without decoding. The part beyond the limit is read and dropped, for the reason given at {@link #discard}. */
     public static CompletionStage<ByteString> bytes(HttpRequest request, ActorSystem<?> system, long max) {
-        long said = request.entity().getContentLengthOption().orElse(0);
-        if (said > max) {
-            throw tooLarge(max);
+        if (request.entity().getContentLengthOption().orElse(0) > max) {
+            boolean waitsForPermission = request.getHeader("Expect").isPresent();
+            return waitsForPermission
+                    ? CompletableFuture.failedFuture(tooLarge(max))
+                    : discard(request, system).thenCompose(done -> CompletableFuture.failedFuture(tooLarge(max)));
         }
         // Reading it as a stream would cost more than the rest of a small request.
         if (request.entity() instanceof HttpEntity.Strict whole) {
             return CompletableFuture.completedFuture(whole.getData());
         }
-        return request.entity()
-                .withSizeLimit(max)
-                .toStrict(BOUND_MILLIS, max, system)
-                .handle((strict, failure) -> {
-                    if (strict == null) {
-                        throw failure.getCause() instanceof EntityStreamSizeException
-                                        || failure instanceof EntityStreamSizeException
-                                ? tooLarge(max)
-                                : new CompletionException(failure);
+        return chunks(request)
+                .runFold(
+                        ByteString.emptyByteString(),
+                        (kept, more) -> kept.size() > max ? kept : kept.concat(more),
+                        system)
+                .thenApply(body -> {
+                    if (body.size() > max) {
+                        throw tooLarge(max);
                     }
-                    return strict.getData();
+                    return body;
                 });
     }
 
@@ -61,9 +62,11 @@ public final class TextBody {
         if (request.entity().isKnownEmpty() || request.entity().isStrict()) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        request.discardEntityBytes(system).completionStage().whenComplete((done, failure) -> over.complete(null));
-        return over.completeOnTimeout(null, BOUND_MILLIS, TimeUnit.MILLISECONDS);
+        return chunks(request).runWith(Sink.ignore(), system).handle((done, failure) -> null);
+    }
+
+    private static Source<ByteString, ?> chunks(HttpRequest request) {
+        return request.entity().withoutSizeLimit().getDataBytes().completionTimeout(BOUND);
     }
 
     private static String text(ByteString body) {
