@@ -200,7 +200,9 @@ public final class BoundedJsonParser {
         private final @Nullable JsonLevel parent;
         private final boolean object;
         private final JsonNode node;
+        /** Only of an object that gets no tree. */
         private final Set<String> names;
+
         private String name = "";
         private int count;
 
@@ -208,7 +210,7 @@ public final class BoundedJsonParser {
         JsonLevel(@Nullable JsonLevel parent, boolean object, boolean wanted) {
             this.parent = parent;
             this.object = object;
-            this.names = object ? new HashSet<>() : Set.of();
+            this.names = object && !wanted ? new HashSet<>() : Set.of();
             if (!wanted) {
                 node = NullNode.instance;
             } else {
@@ -238,7 +240,7 @@ public final class BoundedJsonParser {
         boolean name(String next) {
             name = next;
             count++;
-            return names.add(next);
+            return node instanceof ObjectNode members ? !members.has(next) : names.add(next);
         }
 
         void put(JsonNode value) {

@@ -74,7 +74,8 @@ public final class ClusterPolicyStates implements PolicyStates {
 
         /** Keys may be credentials, so only their hash is stored. */
         private byte[] id(String key) {
-            return Arrays.copyOf(Sha256.digest().digest((policy + '\n' + key).getBytes(StandardCharsets.UTF_8)), 16);
+            byte[] text = (policy + '\n' + key).getBytes(StandardCharsets.UTF_8);
+            return Arrays.copyOf(Sha256.scratch(text, 0, text.length), 16);
         }
 
         @Override

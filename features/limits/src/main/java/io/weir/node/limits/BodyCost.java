@@ -20,12 +20,16 @@ final class BodyCost implements ResponseTranslation {
     private boolean events;
 
     /** @param onCost gets the whole cost so far, before the client sees the part that states it */
-    BodyCost(Policy.Cost cost, LongConsumer onCost) {
+    BodyCost(Policy.Cost cost, JsonNumberScanner.Pointers pointers, LongConsumer onCost) {
         this.cost = cost;
-        scanner = new JsonNumberScanner(
+        this.scanner = new JsonNumberScanner(pointers);
+        this.onCost = onCost;
+    }
+
+    static JsonNumberScanner.Pointers pointers(Policy.Cost cost) {
+        return new JsonNumberScanner.Pointers(
                 Stream.concat(cost.responseJson().stream().flatMap(List::stream), cost.totals().stream())
                         .toList());
-        this.onCost = onCost;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import io.weir.node.limits.decide.JsonNumberScanner;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.Limiter;
@@ -241,7 +242,8 @@ public final class RateLimitFilter implements Filter {
                 CoreContext.of(exchange).onUpstreamHead(listener);
                 CoreContext.of(exchange).onUntranslatedHead(listener);
             } else if (!terms.cost.isFixed()) {
-                CoreContext.of(exchange).meterResponse(() -> new BodyCost(terms.cost, this::onCost));
+                CoreContext.of(exchange)
+                        .meterResponse(() -> new BodyCost(terms.cost, terms.costPointers, this::onCost));
             }
         }
 
@@ -378,6 +380,7 @@ public final class RateLimitFilter implements Filter {
         private final Limiters limiters;
         private final boolean shadow;
         private final Policy.Cost cost;
+        private final JsonNumberScanner.Pointers costPointers;
         private final @Nullable HeaderName costHeader;
 
         /** The bucket comes first, so that requests which it denies do not use the quota. */
@@ -396,6 +399,7 @@ public final class RateLimitFilter implements Filter {
             name = policy.name();
             shadow = policy.shadow();
             cost = policy.cost();
+            costPointers = BodyCost.pointers(cost);
             costHeader = cost.responseHeader().map(HeaderName::of).orElse(null);
             meters = meters(policy, limiters, thresholds);
             plans = policy.plans().keySet().toArray(String[]::new);
@@ -410,6 +414,7 @@ public final class RateLimitFilter implements Filter {
             name = whole.name;
             shadow = whole.shadow;
             cost = whole.cost;
+            costPointers = whole.costPointers;
             costHeader = whole.costHeader;
             meters = Stream.of(whole.meters)
                     .filter(meter -> meter.problem.equals(LIMITED) ? rate : quota)

@@ -37,10 +37,10 @@ final class UsageMeter implements ResponseTranslation {
     private static final List<String> ALSO_WRITTEN = anywhere("cache_creation_input_tokens");
     private static final List<String> WRITTEN_FOR_LONG = anywhere("cache_creation/ephemeral_1h_input_tokens");
 
-    private static final List<String> ALL = Stream.of(
-                    OUTPUT, INPUT, TOTAL, CACHED, WRITTEN, ALSO_CACHED, ALSO_WRITTEN, WRITTEN_FOR_LONG)
-            .flatMap(List::stream)
-            .toList();
+    private static final JsonNumberScanner.Pointers ALL = new JsonNumberScanner.Pointers(
+            Stream.of(OUTPUT, INPUT, TOTAL, CACHED, WRITTEN, ALSO_CACHED, ALSO_WRITTEN, WRITTEN_FOR_LONG)
+                    .flatMap(List::stream)
+                    .toList());
 
     private final JsonNumberScanner scanner = new JsonNumberScanner(ALL);
     private final Bill bill;

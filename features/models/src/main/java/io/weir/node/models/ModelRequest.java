@@ -22,6 +22,8 @@ import java.util.regex.Pattern;
  * The JSON body of a request to a model API. Changes replace single members, and keep all other bytes. Immutable.
  */
 public final class ModelRequest {
+    private static final Pattern POSITIVE = Pattern.compile("[1-9]\\d{0,7}");
+
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
@@ -210,7 +212,8 @@ public final class ModelRequest {
         if (member == null || member.token == JsonToken.VALUE_NULL) {
             return 0;
         }
-        if (member.token != JsonToken.VALUE_NUMBER_INT || !member.text.matches("[1-9]\\d{0,7}")) {
+        if (member.token != JsonToken.VALUE_NUMBER_INT
+                || !POSITIVE.matcher(member.text).matches()) {
             throw new InvalidException("\"" + field + "\" must be a whole number from 1 to 99999999.");
         }
         return Long.parseLong(member.text);

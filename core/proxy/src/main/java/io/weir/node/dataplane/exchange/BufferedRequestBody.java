@@ -1,7 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.weir.config.model.Route.Action;
@@ -216,7 +215,8 @@ final class BufferedRequestBody implements RequestBody {
             return;
         }
         ClientStream client = exchange.client();
-        switch (collector.read(in, exchange.bodyReader(), client.allocator())) {
+        switch (collector.read(
+                in, exchange.bodyReader(), exchange.request.headers().contentLength())) {
             case MORE ->
                 client.setDeadline(System.nanoTime() + client.settings().bodyNanos());
             case TOO_LARGE -> exchange.respondWithProblem(DataPlaneProblems.BODY_TOO_LARGE);
@@ -336,8 +336,11 @@ final class BufferedRequestBody implements RequestBody {
         /** Chunk overhead allowed for extensions and trailers, on top of two bytes per data byte. */
         private static final int FRAMING = 16 * 1024;
 
-        /** The body is held twice: as received, and as one array once complete. */
+        /** A body is held twice: as received, and as one array once complete. With a declared length, only while it grows. */
         private static final int COPIES = 2;
+
+        /** A declared length is trusted only up to this multiple of what has arrived. */
+        private static final int GROWTH = 4;
 
         /** A flag and the length, before each gRPC message. */
         private static final int PREFIX = 5;
@@ -388,14 +391,17 @@ final class BufferedRequestBody implements RequestBody {
             body = NOTHING;
         }
 
-        /** Consumes the available bytes. */
-        Progress read(ByteBuf in, BodyReader reader, ByteBufAllocator allocator) {
-            ByteBuf all =
-                    wire == null ? allocator.heapBuffer(Math.min(maxBytes, Math.max(in.readableBytes(), 1024))) : wire;
+        /**
+         * Consumes the available bytes.
+         *
+         * @param declared the length of the body; negative if unknown
+         */
+        Progress read(ByteBuf in, BodyReader reader, long declared) {
+            ByteBuf all = wire == null ? Unpooled.buffer(0) : wire;
             wire = all;
             ByteBuf plain = data;
             if (plain == null && reader.framing() == BodyReader.Framing.CHUNKED) {
-                plain = allocator.heapBuffer(256);
+                plain = Unpooled.buffer(256);
                 data = plain;
             }
             int start = in.readerIndex();
@@ -409,10 +415,16 @@ final class BufferedRequestBody implements RequestBody {
             if (!stopsAtMessage && (reader.data() > maxBytes || padded)) {
                 return Progress.TOO_LARGE;
             }
-            if (!HeapBudget.COLLECTED_BODIES.tryReserve((long) COPIES * length)) {
+            long size = all.readableBytes() + (long) length;
+            long capacity = size <= all.capacity() ? all.capacity() : Math.min(declared, GROWTH * size);
+            long needed = Math.max(0, Math.max(COPIES * size, capacity) - taken);
+            if (!HeapBudget.COLLECTED_BODIES.tryReserve(needed)) {
                 return Progress.NO_ROOM;
             }
-            taken += (long) COPIES * length;
+            taken += needed;
+            if (capacity > all.capacity()) {
+                all.capacity((int) capacity);
+            }
             all.writeBytes(in, start, length);
             if (stopsAtMessage && messageLength() > maxBytes) {
                 return Progress.TOO_LARGE;
@@ -459,8 +471,8 @@ final class BufferedRequestBody implements RequestBody {
                 throw new IllegalStateException("nothing was collected");
             }
             then = null;
-            body = new byte[all.readableBytes()];
-            all.getBytes(all.readerIndex(), body);
+            // An array that the body fills exactly is not copied.
+            body = ByteBufUtil.getBytes(all, all.readerIndex(), all.readableBytes(), false);
             if (data != null) {
                 data.release();
                 data = null;

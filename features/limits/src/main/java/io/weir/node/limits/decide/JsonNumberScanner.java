@@ -25,7 +25,30 @@ public final class JsonNumberScanner {
     /** A step of the pointers. Names have one character for each byte of UTF-8. */
     private static final class Place {
         final Map<String, Place> members = new HashMap<>();
-        double highest;
+        final int index;
+
+        Place(int index) {
+            this.index = index;
+        }
+    }
+
+    /** The places to look at, for any number of scanners. Immutable. */
+    public static final class Pointers {
+        private final Place root = new Place(0);
+        private final Map<String, Place> byPointer = new HashMap<>();
+        private int places = 1;
+
+        public Pointers(Collection<String> pointers) {
+            for (String pointer : pointers) {
+                Place place = root;
+                for (String token : JsonPointer.tokens(pointer)) {
+                    place = place.members.computeIfAbsent(
+                            new String(token.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
+                            absent -> new Place(places++));
+                }
+                byPointer.put(pointer, place);
+            }
+        }
     }
 
     /** An open object or array that lies on the way to a place. */
@@ -41,8 +64,9 @@ public final class JsonNumberScanner {
         }
     }
 
-    private final Place root = new Place();
-    private final Map<String, Place> byPointer = new HashMap<>();
+    private final Place root;
+    private final Map<String, Place> byPointer;
+    private final double[] highestByPlace;
     private final Deque<Level> levels = new ArrayDeque<>();
     private final StringBuilder number = new StringBuilder();
     private final StringBuilder name = new StringBuilder();
@@ -51,7 +75,7 @@ public final class JsonNumberScanner {
     private long ignored;
 
     /** Of the next value; null if no pointer leads there. */
-    private @Nullable Place next = root;
+    private @Nullable Place next;
 
     private boolean expectsName;
     private boolean inName;
@@ -63,23 +87,18 @@ public final class JsonNumberScanner {
 
     private byte previous;
 
-    public JsonNumberScanner(Collection<String> pointers) {
-        for (String pointer : pointers) {
-            Place place = root;
-            for (String token : JsonPointer.tokens(pointer)) {
-                place = place.members.computeIfAbsent(
-                        new String(token.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
-                        absent -> new Place());
-            }
-            byPointer.put(pointer, place);
-        }
+    public JsonNumberScanner(Pointers pointers) {
+        root = pointers.root;
+        byPointer = pointers.byPointer;
+        highestByPlace = new double[pointers.places];
+        next = root;
     }
 
     /** At any of these pointers of the constructor; 0 if none was found. */
     public double highest(List<String> pointers) {
         double highest = 0;
         for (int i = 0; i < pointers.size(); i++) {
-            highest = Math.max(highest, Objects.requireNonNull(byPointer.get(pointers.get(i))).highest);
+            highest = Math.max(highest, highestByPlace[Objects.requireNonNull(byPointer.get(pointers.get(i))).index]);
         }
         return highest;
     }
@@ -192,7 +211,8 @@ public final class JsonNumberScanner {
     private void endNumber() {
         if (next != null && !number.isEmpty()) {
             try {
-                next.highest = Math.max(next.highest, Double.parseDouble(number.toString()));
+                highestByPlace[next.index] =
+                        Math.max(highestByPlace[next.index], Double.parseDouble(number.toString()));
             } catch (NumberFormatException malformed) {
                 // no cost
             }

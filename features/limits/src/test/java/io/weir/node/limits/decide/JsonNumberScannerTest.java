@@ -29,7 +29,7 @@ class JsonNumberScannerTest {
             /a~1b/ü      | {'a/b': {'ü': 6}}                                          | 6
             """)
     void findsTheNumberAtThePointerOnly(String pointer, String json, double expected) {
-        JsonNumberScanner scanner = new JsonNumberScanner(List.of(pointer));
+        JsonNumberScanner scanner = new JsonNumberScanner(new JsonNumberScanner.Pointers(List.of(pointer)));
         for (byte next : json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)) {
             scanner.take(next);
         }

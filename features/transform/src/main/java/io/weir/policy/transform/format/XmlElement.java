@@ -267,17 +267,27 @@ final class XmlElement {
 
         /** Encodes as a name without colons; valid names are unchanged. */
         static String encode(String name) {
-            StringBuilder out = new StringBuilder(name.length() + 8);
-            for (int i = 0; i < name.length(); i++) {
-                char c = name.charAt(i);
-                boolean escape = c == '_' && isEscape(name, i);
-                if (escape || !(i == 0 ? isStart(c) : isPart(c))) {
-                    out.append(String.format("_x%04X_", (int) c));
+            int plain = 0;
+            while (plain < name.length() && !needsEscape(name, plain)) {
+                plain++;
+            }
+            if (plain == name.length()) {
+                return name.isEmpty() ? "_x_" : name;
+            }
+            StringBuilder out = new StringBuilder(name.length() + 8).append(name, 0, plain);
+            for (int i = plain; i < name.length(); i++) {
+                if (needsEscape(name, i)) {
+                    out.append(String.format("_x%04X_", (int) name.charAt(i)));
                 } else {
-                    out.append(c);
+                    out.append(name.charAt(i));
                 }
             }
-            return out.isEmpty() ? "_x_" : out.toString();
+            return out.toString();
+        }
+
+        private static boolean needsEscape(String name, int at) {
+            char c = name.charAt(at);
+            return c == '_' && isEscape(name, at) || !(at == 0 ? isStart(c) : isPart(c));
         }
 
         static String decode(String name) {

@@ -179,19 +179,25 @@ final class XmlWriter {
 
     /** Also escapes characters that attribute or line-end normalization would change. */
     private void text(String text) {
+        int from = 0;
         for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '&' -> out.append("&amp;");
-                case '<' -> out.append("&lt;");
-                case '>' -> out.append("&gt;");
-                case '"' -> out.append("&quot;");
-                case '\r' -> out.append("&#13;");
-                case '\n' -> out.append("&#10;");
-                case '\t' -> out.append("&#9;");
-                default -> out.append(c);
+            String escape =
+                    switch (text.charAt(i)) {
+                        case '&' -> "&amp;";
+                        case '<' -> "&lt;";
+                        case '>' -> "&gt;";
+                        case '"' -> "&quot;";
+                        case '\r' -> "&#13;";
+                        case '\n' -> "&#10;";
+                        case '\t' -> "&#9;";
+                        default -> null;
+                    };
+            if (escape != null) {
+                out.append(text, from, i).append(escape);
+                from = i + 1;
             }
         }
+        out.append(text.substring(from));
     }
 
     /** The prefixes declared by enclosing {@code @xmlns:x} members. Undeclared prefixes are part of the name. */

@@ -50,7 +50,15 @@ final class CostMeter {
         }
     }
 
-    void watch(Jsonata.Frame frame) {
+    /** The metered functions that an expression can call. Binding one takes long, and only its name leads to it. */
+    static List<String> functionsIn(String expression) {
+        return MeteredFunctions.ALL.keySet().stream()
+                .filter(name -> expression.contains("$" + name))
+                .toList();
+    }
+
+    /** @param functions from {@link #functionsIn} */
+    void watch(Jsonata.Frame frame, List<String> functions) {
         frame.setEvaluateEntryCallback((part, input, at) -> {
             copies.enter(input);
             begin();
@@ -61,7 +69,7 @@ final class CostMeter {
             }
             end(part, result);
         });
-        MeteredFunctions.bind(frame, this);
+        functions.forEach(name -> MeteredFunctions.bind(frame, name, this));
     }
 
     /** Whether the meter aborted the evaluation. */
@@ -299,16 +307,15 @@ final class CostMeter {
 
         private MeteredFunctions() {}
 
-        static void bind(Jsonata.Frame frame, CostMeter meter) {
-            ALL.forEach((name, metered) -> {
-                Jsonata.JFunction plain = Objects.requireNonNull(PLAIN.get(name));
-                ExactNumbers.Function exact = ExactNumbers.ALL.get(name);
-                Jsonata.JFunctionCallable call = (input, arguments) -> {
-                    metered.cost.charge(arguments, meter);
-                    return exact == null ? plain.call(input, arguments) : exact.call(input, arguments, plain);
-                };
-                frame.bind(name, new Jsonata.JFunction(call, metered.signature));
-            });
+        static void bind(Jsonata.Frame frame, String name, CostMeter meter) {
+            Metered metered = Objects.requireNonNull(ALL.get(name));
+            Jsonata.JFunction plain = Objects.requireNonNull(PLAIN.get(name));
+            ExactNumbers.Function exact = ExactNumbers.ALL.get(name);
+            Jsonata.JFunctionCallable call = (input, arguments) -> {
+                metered.cost.charge(arguments, meter);
+                return exact == null ? plain.call(input, arguments) : exact.call(input, arguments, plain);
+            };
+            frame.bind(name, new Jsonata.JFunction(call, metered.signature));
         }
 
         private static Map<String, Jsonata.JFunction> plain() {

@@ -38,11 +38,13 @@ public final class Projection {
     private static final int EXACT_DIGITS = 15;
 
     private final String text;
+    private final List<String> functions;
     /** Pooled, because the library's expressions are not thread-safe. */
     private final Queue<Jsonata> idle = new ConcurrentLinkedQueue<>();
 
     private Projection(String text) {
         this.text = withExactLiterals(text);
+        this.functions = CostMeter.functionsIn(this.text);
         idle.add(parse(this.text));
     }
 
@@ -99,7 +101,7 @@ public final class Projection {
         CostMeter meter = new CostMeter();
         try {
             Jsonata.Frame frame = expression.createFrame();
-            meter.watch(frame);
+            meter.watch(frame, functions);
             Object result = expression.evaluate(JsonataValues.of(input), frame);
             meter.result(result, max);
             return JsonataValues.node(result, deepest);
