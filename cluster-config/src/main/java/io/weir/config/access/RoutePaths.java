@@ -23,10 +23,12 @@ final class RoutePaths {
     }
 
     static String prefix(Match match) {
-        return (match.path() + "/")
-                .replaceFirst("(\\{|\\*\\*).*", "")
-                .replaceFirst("[^/]*$", "")
-                .replace("//", "/");
+        String path = match.path() + "/";
+        int end = 0;
+        while (end < path.length() && path.charAt(end) != '{' && !path.startsWith("**", end)) {
+            end++;
+        }
+        return path.substring(0, path.lastIndexOf('/', end - 1) + 1).replace("//", "/");
     }
 
     /** Those whose paths begin with this prefix. */

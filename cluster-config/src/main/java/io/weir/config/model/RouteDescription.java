@@ -168,10 +168,9 @@ public record RouteDescription(
 
     /** The upstreams that its policies choose in place of those of {@code to}. */
     public List<String> chosenUpstreams() {
-        return allPolicies().stream()
-                .flatMap(policy -> policy.upstreams().stream())
-                .distinct()
-                .toList();
+        Set<String> chosen = new LinkedHashSet<>();
+        allPolicies().forEach(policy -> chosen.addAll(policy.upstreams()));
+        return List.copyOf(chosen);
     }
 
     /** All upstreams that can get its requests: targets, mirrors, and those that policies choose. */

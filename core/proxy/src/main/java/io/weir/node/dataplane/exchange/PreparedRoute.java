@@ -20,10 +20,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A route's header edits and path rewrite, precomputed as bytes. Immutable. */
+/**
+ * A route's header edits and path rewrite, precomputed as bytes. Each loop makes one for each route and revision, while a request waits,
+ * so a route without edits costs next to nothing. Immutable.
+ */
 final class PreparedRoute {
     private static final HeaderName VIA = HeaderName.of("via");
     private static final Action.Mirror[] NO_MIRRORS = {};
+    private static final HeaderName[] NO_NAMES = {};
+    private static final byte[] NO_BYTES = {};
     private static final String TYPE = "Content-Type";
 
     /** See {@link RoutePlan#decided}. */
@@ -80,12 +85,14 @@ final class PreparedRoute {
                 ? forward.hedge().orElse(null)
                 : null;
         mirrors = plan.action() instanceof Action.Forward forward
-                ? forward.mirrors().toArray(Action.Mirror[]::new)
+                ? forward.mirrors().toArray(NO_MIRRORS)
                 : NO_MIRRORS;
         requestRemoved = removed(plan.request());
-        requestLookalikes = Stream.of(requestRemoved)
-                .map(name -> HeaderName.loose(name.toString()))
-                .toArray(HeaderName[]::new);
+        requestLookalikes = requestRemoved.length == 0
+                ? NO_NAMES
+                : Stream.of(requestRemoved)
+                        .map(name -> HeaderName.loose(name.toString()))
+                        .toArray(HeaderName[]::new);
         requestLines = lines(
                 new FieldEdits(
                         plan.secrets().fill(plan.request().set()),
@@ -108,13 +115,13 @@ final class PreparedRoute {
         responseLines = joined(lines(plan.response(), ""), plan.responseLines());
         ownResponseLines = joined(lines(plan.response(), TYPE), plan.responseLines());
         vary = varies == null ? null : ifAbsent(new VaryLine(varies));
-        fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : new byte[0];
+        fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : NO_BYTES;
         rewrites = plan.rewrite().isPresent();
         prefixLength = plan.rewrite()
                 .map(rewrite -> bytes(rewrite.barePrefix()).length)
                 .orElse(0);
         replacement =
-                plan.rewrite().map(rewrite -> bytes(rewrite.bareReplacement())).orElse(new byte[0]);
+                plan.rewrite().map(rewrite -> bytes(rewrite.bareReplacement())).orElse(NO_BYTES);
         wholeLength = plan.rewrite().map(rewrite -> rewrite.prefix().length()).orElse(0);
         wholeReplacement = bytes(plan.rewrite()
                 .map(rewrite -> rewrite.apply(rewrite.barePrefix()))
@@ -129,6 +136,9 @@ final class PreparedRoute {
 
     /** Includes the headers to set, which are removed first. */
     private static HeaderName[] removed(FieldEdits edits) {
+        if (edits.remove().isEmpty() && edits.set().isEmpty()) {
+            return NO_NAMES;
+        }
         return Stream.concat(edits.remove().stream(), edits.set().keySet().stream())
                 .map(HeaderName::of)
                 .distinct()
@@ -140,12 +150,18 @@ final class PreparedRoute {
     }
 
     private static byte[] joined(byte[] first, byte[] second) {
+        if (second.length == 0) {
+            return first;
+        }
         byte[] both = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, both, first.length, second.length);
         return both;
     }
 
     private static byte[] lines(FieldEdits edits, String without) {
+        if (edits.set().isEmpty() && edits.add().isEmpty()) {
+            return NO_BYTES;
+        }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Stream.concat(edits.set().entrySet().stream(), edits.add().entrySet().stream())
                 .filter(edit -> !edit.getKey().equalsIgnoreCase(without))
@@ -158,7 +174,7 @@ final class PreparedRoute {
     }
 
     private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return text.isEmpty() ? NO_BYTES : text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Request headers that edits remove or replace. Must not be modified. */
