@@ -68,7 +68,7 @@ final class HealthCommands {
                 new Command(
                         "doctor",
                         "",
-                        "Checks ports, clocks, DNS, TLS between nodes, file limits and disk of all nodes, and lists their periodic work.\nExit status: 0 all pass, 1 some do not, 2 error.",
+                        "Checks ports, clocks, DNS, TLS between nodes, file limits, disk and memory of all nodes, and lists their periodic work.\nExit status: 0 all pass, 1 some do not, 2 error.",
                         HealthCommands::doctor,
                         new Command.Option(
                                 "--verify",

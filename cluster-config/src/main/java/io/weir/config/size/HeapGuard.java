@@ -73,6 +73,8 @@ public final class HeapGuard {
 
         private static final GarbageCollectorMXBean[] COLLECTORS =
                 ManagementFactory.getGarbageCollectorMXBeans().stream()
+                        // G1's other collections leave the last reading as it is, or count garbage.
+                        .filter(collector -> !collector.getName().matches("G1 (Young|Concurrent) .*"))
                         .filter(collector -> POOL.isPresent()
                                 && java.util.List.of(collector.getMemoryPoolNames())
                                         .contains(POOL.get().getName()))

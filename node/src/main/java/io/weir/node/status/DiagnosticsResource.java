@@ -56,16 +56,18 @@ public final class DiagnosticsResource implements AdminExtension {
     private final NodeSettings.Cluster cluster;
     private final Supplier<Optional<ControllerProblem>> controller;
     private final Path dataDir;
+    private final Supplier<ProcessMemory> memory;
     private final InstantSource clock;
     private final Executor blocking;
     private final NodeChecks judge;
 
-    public DiagnosticsResource(
+    DiagnosticsResource(
             NodeCalls calls,
             HostResolver resolver,
             NodeSettings.Cluster cluster,
             Supplier<Optional<ControllerProblem>> controller,
             Path dataDir,
+            Supplier<ProcessMemory> memory,
             InstantSource clock,
             Executor blocking) {
         this.calls = calls;
@@ -73,6 +75,7 @@ public final class DiagnosticsResource implements AdminExtension {
         this.cluster = cluster;
         this.controller = controller;
         this.dataDir = dataDir;
+        this.memory = memory;
         this.clock = clock;
         this.blocking = blocking;
         this.judge = new NodeChecks(calls.self());
@@ -87,7 +90,7 @@ public final class DiagnosticsResource implements AdminExtension {
                 "GET",
                 "/v1/diagnostics",
                 AdminRole.VIEWER,
-                "ports, clocks, DNS, cluster TLS, file limits and disk of all nodes",
+                "ports, clocks, DNS, cluster TLS, file limits, disk and memory of all nodes",
                 call -> {
                     call.allowQuery();
                     return calls.callAll(CHECKS, new Time(clock.millis()), TIMEOUT)
@@ -179,6 +182,7 @@ public final class DiagnosticsResource implements AdminExtension {
             checks.add(judge.files(OpenFiles.count(unix), unix.getMaxFileDescriptorCount()));
         }
         checks.add(judge.disk(dataDir.toFile().getUsableSpace(), Files.isWritable(dataDir)));
+        checks.add(judge.memory(memory.get()));
         controller.get().map(judge::controller).ifPresent(checks::add);
         List<Task> periodic = new ArrayList<>();
         PeriodicWork.all()

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 /** Decides what counts as wrong, and words it. Pure. */
 final class Findings {
     private static final Duration ROLLBACK_TIME = Duration.ofSeconds(10);
+    private static final Duration MAX_PAUSED = Duration.ofSeconds(12);
 
     private Findings() {}
 
@@ -149,7 +151,7 @@ final class Findings {
         List<Finding> found = new ArrayList<>();
         byNode.forEach((node, figures) -> {
             ofDisk(node, figures).ifPresent(found::add);
-            figures.pluginProblems().forEach(plugin -> found.add(ofNode(Finding.WARNING, node, plugin)));
+            figures.warnings().forEach(warning -> found.add(ofNode(Finding.WARNING, node, warning)));
             if (!figures.configFailure().isEmpty()) {
                 found.add(ofConfigFailure(node, figures.configFailure()));
             }
@@ -182,6 +184,14 @@ final class Findings {
                     .ifPresent(found::add);
         });
         return found;
+    }
+
+    /** A single long pause is no finding, because a busy machine can cause one. */
+    static Optional<String> ofPauses(LongSummaryStatistics lastMinute) {
+        return lastMinute.getSum() < MAX_PAUSED.toMillis()
+                ? Optional.empty()
+                : Optional.of("low on memory: the garbage collector has stopped it for %d s of the last minute"
+                        .formatted(lastMinute.getSum() / 1_000));
     }
 
     /** Nearly full is less than a tenth and less than 256 MiB, so that neither small nor large disks warn early. */

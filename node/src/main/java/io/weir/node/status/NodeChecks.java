@@ -13,6 +13,9 @@ record NodeChecks(String node) {
     private static final long MIB = 1 << 20;
     private static final long MIN_FILES = 16_384;
 
+    /** For code, stacks and native libraries. */
+    private static final long OTHER_MEMORY = 256 * MIB;
+
     /** Another node's clock, read between two readings of this node's. In milliseconds since the epoch. */
     record ClockReading(long sent, long remote, long received) {
         /** The part of the difference that the time in transit cannot explain. Positive if the other clock is ahead. */
@@ -118,6 +121,23 @@ record NodeChecks(String node) {
                 freeBytes < 1024 * MIB,
                 writable ? freeBytes / MIB + " MiB free" : "not writable",
                 "check the disk of weir.node.data-dir");
+    }
+
+    Check memory(ProcessMemory memory) {
+        long needed = memory.heapBytes() + memory.bufferBytes() + OTHER_MEMORY;
+        return check(
+                "memory",
+                false,
+                needed > memory.machineBytes(),
+                "%d MiB and %d %s: a heap of %d MiB with the %s collector, and %d MiB for network buffers"
+                        .formatted(
+                                memory.machineBytes() / MIB,
+                                memory.cores(),
+                                memory.cores() == 1 ? "core" : "cores",
+                                memory.heapBytes() / MIB,
+                                memory.collector(),
+                                memory.bufferBytes() / MIB),
+                "the node can grow to " + needed / MIB + " MiB: give it more memory, or lower -Xmx");
     }
 
     Check check(String name, boolean critical, boolean warning, String detail, String remedy) {

@@ -1,5 +1,6 @@
 package io.weir.node.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.state.NodeResources;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  * What one node reports for the status.
  *
  * @param diskBytes the size of the data directory's file system; 0 if unknown
+ * @param warnings their name in messages is from the time when only plugins had any
  * @param configFailure why the node cannot apply the live revision; empty if it can
  * @param controller the problem of the Kubernetes controller, if this node runs it
  */
@@ -20,14 +22,14 @@ public record NodeFigures(
         String dataDir,
         long freeDiskBytes,
         long diskBytes,
-        List<String> pluginProblems,
+        @JsonProperty("pluginProblems") List<String> warnings,
         String configFailure,
         Optional<ControllerProblem> controller) {
     /** Blocks on the disk, but needs no file descriptor. */
     public static NodeFigures read(
             NodeResources dataPlane,
             Path dataDir,
-            Optional<String> pluginMismatch,
+            List<String> warnings,
             String configFailure,
             Optional<ControllerProblem> controller) {
         return new NodeFigures(
@@ -35,8 +37,7 @@ public record NodeFigures(
                 dataDir.toAbsolutePath().toString(),
                 dataDir.toFile().getUsableSpace(),
                 dataDir.toFile().getTotalSpace(),
-                Stream.concat(Plugins.blocking().stream(), pluginMismatch.stream())
-                        .toList(),
+                Stream.concat(Plugins.blocking().stream(), warnings.stream()).toList(),
                 configFailure,
                 controller);
     }

@@ -12,6 +12,7 @@ import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.Snapshots;
+import io.weir.node.support.CollectorPauses;
 import io.weir.node.usage.ClusterUsage;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -37,18 +38,18 @@ public final class StatusModule implements NodeModule {
         ConfigService config = node.get(ConfigService.class);
         ControllerStatus controller = node.get(ControllerStatus.class);
         Path dataDir = node.settings().dataDir();
+        node.addWarning(
+                () -> PluginsModule.mismatch(node.system(), config.live().document()));
+        node.addWarning(() -> Findings.ofPauses(CollectorPauses.ofProcess().lastMinute()));
         Supplier<NodeFigures> own = () -> NodeFigures.read(
-                dataPlane.resources(),
-                dataDir,
-                PluginsModule.mismatch(node.system(), config.live().document()),
-                config.failure(),
-                controller.problem());
+                dataPlane.resources(), dataDir, node.warnings(), config.failure(), controller.problem());
         DiagnosticsResource diagnostics = new DiagnosticsResource(
                 node.calls(),
                 node.get(HealthService.class).names(),
                 node.settings().cluster(),
                 controller::problem,
                 dataDir,
+                () -> ProcessMemory.read(dataPlane.resources().maxBufferBytes()),
                 InstantSource.system(),
                 node.blocking());
         node.provide(

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -74,14 +75,76 @@ class LauncherTest {
 
     @Test
     void theCommandGetsItsRolesFlagsAndThoseOfTheUser() throws Exception {
-        script("jdk/bin/java", "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"$@\";; esac");
-        Map<String, String> environment =
-                Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "WEIR_JAVA_OPTS", "-Xmx1g -Dx=y");
         Path home = folder.resolve("weir-test");
-        Outcome outcome = run(distribution(), environment, "node", "--set", "a=b c");
-        assertThat(outcome.output().strip())
+        assertThat(onMachine(1024, 2, "", "-Xmx1g -Dx=y", "--set", "a=b c").strip())
                 .isEqualTo("@" + home + "/jvm/node.args -Xmx1g -Dx=y -Dweir.home=" + home + " -Dweir.archive= "
                         + "io.weir.node.app.Main node --set a=b c");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "  512 |  4 | | |",
+                " 1950 |  2 | | | -XX:-UseSerialGC -Xmx487m @g1.args",
+                " 4096 |  1 | | | -Xmx1024m",
+                "32768 |  8 | | | -XX:-UseSerialGC -Xmx8192m -Dio.netty.maxDirectMemory=1073741824 @g1.args",
+                "99999 | 64 | | | -XX:-UseSerialGC -Xmx16384m -Dio.netty.maxDirectMemory=2147483648 @g1.args",
+                "65536 | 16 | pods/a/memory.max=805306368;pods/a/cpu.max=max 100000 | |",
+                "65536 | 16 | pods/a/memory.max=max;pods/memory.max=2147483648 | | -XX:-UseSerialGC -Xmx512m @g1.args",
+                "65536 | 16 | memory.max=4294967296;cpu.max=100000 100000 | | -Xmx1024m",
+                "65536 | 16 | memory.max=4294967296;cpu.max=150000 100000 | | -XX:-UseSerialGC -Xmx1024m @g1.args",
+                "65536 | 16 | memory/memory.limit_in_bytes=2147483648;cpu/cpu.cfs_quota_us=50000;cpu/cpu.cfs_period_us=100000 | | -Xmx512m",
+                " 2048 |  1 | memory/memory.limit_in_bytes=9223372036854771712;cpu/cpu.cfs_quota_us=-1;cpu/cpu.cfs_period_us=100000 | | -Xmx512m",
+                " 4096 |  2 | | -Xmx300m | -XX:-UseSerialGC -Xmx1024m @g1.args -Xmx300m",
+                " 4096 |  2 | | -XX:+UseSerialGC | -Xmx1024m -XX:+UseSerialGC",
+                " 4096 |  2 | | -XX:+UseZGC | -XX:-UseSerialGC -Xmx1024m -XX:+UseZGC",
+                "  512 |  1 | | -XX:+UseG1GC | -XX:-UseSerialGC @g1.args -XX:+UseG1GC",
+                " 4096 |  1 | | -XX:MaxRAMPercentage=50.0 | -Xmx2048m -XX:MaxRAMPercentage=50.0"
+            })
+    void aNodeIsSizedForItsMachineOrContainer(int mebibytes, int cores, String groups, String options, String flags)
+            throws Exception {
+        String output = onMachine(mebibytes, cores, Objects.toString(groups, ""), Objects.toString(options, ""));
+
+        assertThat(output.replace(jvmFolder() + "/", ""))
+                .startsWith(("@node.args " + Objects.toString(flags, "")).strip() + " -Dweir.home=");
+    }
+
+    /**
+     * The arguments that Java gets for a node in the control group {@code /pods/a}.
+     *
+     * @param groups files of {@code /sys/fs/cgroup} as {@code PATH=CONTENT}, separated by semicolons
+     */
+    private String onMachine(int mebibytes, int cores, String groups, String options, String... arguments)
+            throws Exception {
+        script("jdk/bin/java", "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"$@\";; esac");
+        script("bin/nproc", "echo " + cores);
+        Files.writeString(folder.resolve("meminfo"), "MemTotal:  " + mebibytes * 1024L + " kB\nMemFree:  1 kB\n");
+        Files.writeString(folder.resolve("cgroup"), "2:memory:/pods/a\n1:cpu:/pods/a\n0::/pods/a\n");
+        Path root = Files.createDirectories(folder.resolve("groups"));
+        for (String setting : groups.isEmpty() ? new String[0] : groups.split(";", -1)) {
+            Path file = root.resolve(setting.substring(0, setting.indexOf('=')));
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, setting.substring(setting.indexOf('=') + 1) + "\n");
+        }
+        distribution();
+        script(
+                "machine",
+                """
+                cd "${0%/*}"
+                exec unshare --map-root-user --mount sh -ec 'mount --bind meminfo /proc/meminfo
+                    mount --bind cgroup /proc/$$/cgroup
+                    mount --bind groups /sys/fs/cgroup
+                    exec sh weir-test/weir node "$@"' sh "$@"
+                """);
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME",
+                folder.resolve("jdk").toString(),
+                "PATH",
+                folder.resolve("bin") + ":" + System.getenv("PATH"),
+                "WEIR_JAVA_OPTS",
+                options);
+        return run(folder.resolve("machine"), environment, arguments).output();
     }
 
     @Test
@@ -382,15 +445,5 @@ class LauncherTest {
         Process process = builder.start();
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
         return new Outcome(process.exitValue(), Files.readString(output));
-    }
-
-    @Test
-    void anotherCollectorReplacesTheDefault() throws Exception {
-        script("jdk/bin/java", "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"$@\";; esac");
-        Map<String, String> environment =
-                Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "WEIR_JAVA_OPTS", "-XX:+UseG1GC");
-
-        assertThat(run(distribution(), environment, "node").output())
-                .contains("node.args -XX:-UseSerialGC -XX:+UseG1GC");
     }
 }

@@ -41,6 +41,7 @@ public class DiagnosticsTest {
                         Optional.empty()),
                 Optional::empty,
                 Path.of("."),
+                () -> ProcessMemory.read(128 << 20),
                 InstantSource.system(),
                 Runnable::run);
     }
@@ -98,6 +99,18 @@ public class DiagnosticsTest {
         assertThat(checks.certificate(now.plus(Duration.ofDays(fromDay)), now.plus(Duration.ofDays(toDay)), now)
                         .status())
                 .isEqualTo(status);
+    }
+
+    @Test
+    void showsTheSizesOfTheJvmAndWarnsIfTheyExceedTheMachine() {
+        assertThat(checks.memory(new ProcessMemory(768L << 20, 1, 256L << 20, "serial", 128L << 20)))
+                .extracting("status", "detail")
+                .containsExactly(
+                        "ok",
+                        "768 MiB and 1 core: a heap of 256 MiB with the serial collector, and 128 MiB for network buffers");
+        assertThat(checks.memory(new ProcessMemory(2L << 30, 2, 2L << 30, "G1", 128L << 20)))
+                .satisfies(check -> assertThat(check.status()).isEqualTo("warning"))
+                .satisfies(check -> assertThat(check.detail()).contains("can grow to 2432 MiB"));
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -120,6 +121,14 @@ class StatusResourceTest {
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.name() + ": " + finding.text() + " since " + finding.since())
                 .containsExactly("a: unreachable since 2026-01-02T03:04:05Z");
+    }
+
+    @Test
+    void pausesAreAFindingWhenTheyTakeAFifthOfTheTime() {
+        assertThat(Findings.ofPauses(LongStream.of(3_000, 40).summaryStatistics()))
+                .isEmpty();
+        assertThat(Findings.ofPauses(LongStream.generate(() -> 900).limit(20).summaryStatistics()))
+                .contains("low on memory: the garbage collector has stopped it for 18 s of the last minute");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.weir.node.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -104,7 +106,9 @@ public final class JvmChild implements AutoCloseable {
             Process call = new ProcessBuilder(jcmd, Long.toString(pid()), command)
                     .redirectErrorStream(true)
                     .start();
-            return new String(call.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(call.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(call.onExit().join().exitValue()).as(output).isZero();
+            return output;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,6 +12,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.Metrics;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +31,7 @@ public final class NodeContext {
     private final List<Supplier<CompletionStage<?>>> beforeFirstRevision = new CopyOnWriteArrayList<>();
     private final List<Supplier<CompletionStage<?>>> beforePromotion = new CopyOnWriteArrayList<>();
     private final List<RevisionCheck> revisionChecks = new CopyOnWriteArrayList<>();
+    private final List<Supplier<Optional<String>>> warnings = new CopyOnWriteArrayList<>();
     private volatile NodeServices services;
 
     /** Examines what a revision needs outside of its snapshot. May block. */
@@ -113,6 +115,15 @@ public final class NodeContext {
 
     public boolean isReady() {
         return readiness.stream().allMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /** For something that is wrong with this node. {@code weir status} shows it on all nodes. */
+    public void addWarning(Supplier<Optional<String>> warning) {
+        warnings.add(warning);
+    }
+
+    public List<String> warnings() {
+        return warnings.stream().flatMap(warning -> warning.get().stream()).toList();
     }
 
     /** The node waits for this, but not for long, before it compiles a revision and binds its listeners. */

@@ -18,6 +18,7 @@ import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.Metrics;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitMessage;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +65,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean warmedUp = new AtomicBoolean();
     private final AtomicInteger owned = new AtomicInteger();
+    private final KeyCapacity slowCapacity = KeyCapacity.ofHeap();
     private final ActorRef<Object> agent;
 
     private ClusterLimits(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
@@ -77,7 +80,14 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         this.shards = new LimitShards(system, started::join);
         this.agent = system.systemActorOf(
                 Behaviors.setup(context -> new LimitAgent(
-                                context, nodeLeases, waiting, called, owned, shards, this::handOverIfObsolete)
+                                context,
+                                nodeLeases,
+                                waiting,
+                                called,
+                                owned,
+                                slowCapacity,
+                                shards,
+                                this::handOverIfObsolete)
                         .behavior()),
                 LimitAgent.NAME,
                 Props.empty());
@@ -153,6 +163,12 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 "Partitions without an owner, in which fallback shares apply",
                 this::sharesAwake);
         metrics.gauge("weir.limit.partitions.owned", "Partitions of limits that this node owns", this::partitionsOwned);
+        metrics.counter(
+                "weir.limit.keys.refused", "Lease requests for new keys that had no room", slowCapacity::refusals);
+    }
+
+    Optional<String> warning() {
+        return slowCapacity.warning("the buckets of slow limits");
     }
 
     private void wakeAgent() {

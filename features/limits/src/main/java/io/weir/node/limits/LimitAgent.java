@@ -11,6 +11,7 @@ import io.weir.node.limits.decide.LimitNode;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.limits.decide.OwnerState;
+import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
@@ -74,6 +75,7 @@ final class LimitAgent {
             LeaseWaitQueue waiting,
             AtomicBoolean called,
             AtomicInteger owned,
+            KeyCapacity slowCapacity,
             LimitShards shards,
             Runnable beforeStep) {
         this.beforeStep = beforeStep;
@@ -84,7 +86,7 @@ final class LimitAgent {
         this.called = called;
         this.owned = owned;
         this.outbox = new LimitOutbox(system, self, agent, shards);
-        this.node = new LimitNode(leases, outbox, cell -> waiting.decide(cell, now), now);
+        this.node = new LimitNode(leases, outbox, slowCapacity, cell -> waiting.decide(cell, now), now);
         this.timer = Periodic.onDemand(context, "limits", Duration.ofNanos(LimitNode.BUSY_NANOS), Own.TICK);
         setMembers();
         Members.onChange(system, () -> agent.tell(Own.MEMBERS));

@@ -90,6 +90,7 @@ public final class RateLimitModule implements NodeModule {
                 ClusterLimits.start(node.system(), InstantSource.system(), node.get(FormerQuotas.class)));
         node.snapshots().onRemoval(limits::retain);
         limits.registerMetrics(node.metrics());
+        node.addWarning(limits::warning);
         node.provide(Limiters.class, limits);
         node.provide(LimitQuery.class, limits);
     }

@@ -16,6 +16,7 @@ import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
@@ -54,7 +55,6 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration REPORT_USE = Duration.ofSeconds(1);
     private static final Duration EXPIRE = Duration.ofSeconds(5);
     private static final Duration SUPPLY_AGAIN = Duration.ofSeconds(5);
-    private static final int MAX_CACHED = 200_000;
     private static final int PARALLEL_PROPOSALS = 16;
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
 
@@ -88,7 +88,11 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private volatile SessionNodes agents = SessionNodes.NONE;
 
     private ClusterSessions(
-            ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, SessionFile file) {
+            ActorSystem<?> system,
+            NodeCalls calls,
+            ToLongFunction<String> idleMillis,
+            SessionFile file,
+            KeyCapacity capacity) {
         this.file = file;
         this.system = system;
         this.calls = calls;
@@ -100,7 +104,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         saving = Periodic.onDemandBlocking(system, "session-file", SAVE_EVERY, saveOnce);
         expiring = Periodic.onDemand(system, "session-expiry", EXPIRE, this::expire);
         supplying = Periodic.onDemand(system, "session-supply", SUPPLY_AGAIN, this::supply);
-        cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
+        cache = new SessionCache(capacity, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         copies = new SessionCopies(calls, cache, file);
         copies.onSupplied = Periodic.onDemandBlocking(system, "session-file-supplied", SAVE_SUPPLIED, saveOnce)::wake;
@@ -188,7 +192,16 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      * @param file persists this node's sessions across restarts; need not exist
      */
     static ClusterSessions start(ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, Path file) {
-        return new ClusterSessions(system, calls, idleMillis, SessionFile.open(file));
+        return start(system, calls, idleMillis, file, KeyCapacity.ofHeap());
+    }
+
+    static ClusterSessions start(
+            ActorSystem<?> system,
+            NodeCalls calls,
+            ToLongFunction<String> idleMillis,
+            Path file,
+            KeyCapacity capacity) {
+        return new ClusterSessions(system, calls, idleMillis, SessionFile.open(file), capacity);
     }
 
     /** Reads the file of a stopped node. Blocks. */
@@ -325,6 +338,11 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     public void registerMetrics(Metrics metrics) {
         metrics.gauge("weir.sessions.owned", "Learned sessions that this node owns", owned::size);
         metrics.gauge("weir.sessions.cached", "Learned sessions cached on this node", cache::size);
+        metrics.counter("weir.sessions.refused", "New keys of sessions that had no room", cache.capacity()::refusals);
+    }
+
+    Optional<String> warning() {
+        return cache.capacity().warning("learned sessions");
     }
 
     private static SessionsView add(SessionsView view, SessionDeskMessage.Owned more, int max) {

@@ -66,7 +66,9 @@ final class SessionAgent {
             Session proposed = lookup.proposed();
             if (endpoint == null && proposed != null) {
                 endpoint = proposed.endpoint();
-                copies.keep(proposed);
+                if (copies.admit(key)) {
+                    copies.keep(proposed);
+                }
             }
             if (endpoint != null) {
                 lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));

@@ -1,34 +1,56 @@
 package io.weir.node.sessions;
 
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.state.decide.KeyCapacity;
 import io.weir.protocol.cluster.SessionMessage.Session;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Caches assignments, so that requests of known sessions need no remote call. Thread-safe. */
+/**
+ * Caches assignments, so that requests of known sessions need no remote call. On core nodes the entries are also the copies that outlast
+ * an owner, so none is evicted: a full cache takes no new keys. Thread-safe.
+ */
 final class SessionCache {
-    private final int capacity;
-    private final ConcurrentHashMap<SessionKey, Entry> entries = new ConcurrentHashMap<>();
+    /** The heap of a session here and at its owner, without the characters of its key. */
+    private static final long SESSION_BYTES = 400;
 
-    /** Goes round the map. Starting anew each time would empty its first buckets, and then search through them. */
-    private final AtomicReference<@Nullable Iterator<SessionKey>> victims = new AtomicReference<>();
+    private final KeyCapacity capacity;
+
+    /** By partition, so that a new owner gets its sessions without a scan of all. */
+    private final List<ConcurrentHashMap<SessionKey, Entry>> partitions = Stream.generate(
+                    () -> new ConcurrentHashMap<SessionKey, Entry>())
+            .limit(SessionKey.PARTITIONS)
+            .toList();
 
     private final Runnable onUse;
     private volatile boolean isolated;
 
     /** @param onUse called on the request path for each session that is used or added */
-    SessionCache(int capacity, Runnable onUse) {
+    SessionCache(KeyCapacity capacity, Runnable onUse) {
         this.onUse = onUse;
         this.capacity = capacity;
+    }
+
+    KeyCapacity capacity() {
+        return capacity;
+    }
+
+    private ConcurrentHashMap<SessionKey, Entry> mapOf(SessionKey key) {
+        return partitions.get(key.partition());
+    }
+
+    private void forEachEntry(BiConsumer<SessionKey, Entry> action) {
+        partitions.forEach(entries -> entries.forEach(action));
     }
 
     /** The cached endpoint, counted as used now; null when unknown or idle for too long. */
@@ -47,19 +69,19 @@ final class SessionCache {
 
     /** Does not count as a use. */
     SessionCopies.@Nullable Copy peek(SessionKey key, long nowNanos) {
-        Entry entry = entries.get(key);
+        Entry entry = mapOf(key).get(key);
         return entry == null || !entry.isShared(nowNanos)
                 ? null
                 : new SessionCopies.Copy(entry.endpoint, TimeUnit.NANOSECONDS.toMillis(nowNanos - entry.usedNanos));
     }
 
     private @Nullable Entry used(SessionKey key, long nowNanos) {
-        Entry entry = entries.get(key);
+        Entry entry = mapOf(key).get(key);
         if (entry == null) {
             return null;
         }
         if (entry.isIdle(nowNanos)) {
-            entries.remove(key, entry);
+            remove(key, entry);
             return null;
         }
         entry.usedNanos = nowNanos;
@@ -69,7 +91,7 @@ final class SessionCache {
 
     /** Marks the sessions of a recovered endpoint for revalidation with their owners. */
     void markForRevalidation(String upstream, String endpoint) {
-        entries.forEach((key, entry) -> {
+        forEachEntry((key, entry) -> {
             if (entry.endpoint.equals(endpoint) && key.upstream().equals(upstream)) {
                 entry.doubted = true;
             }
@@ -80,14 +102,15 @@ final class SessionCache {
     boolean setIsolated(boolean now) {
         boolean returns = isolated && !now;
         if (returns) {
-            entries.values().forEach(entry -> entry.doubted = true);
+            forEachEntry((key, entry) -> entry.doubted = true);
         }
         isolated = now;
         return returns;
     }
 
     List<SessionKey> guesses() {
-        return entries.entrySet().stream()
+        return partitions.stream()
+                .flatMap(entries -> entries.entrySet().stream())
                 .filter(entry -> entry.getValue().guessed)
                 .map(Map.Entry::getKey)
                 .toList();
@@ -102,68 +125,88 @@ final class SessionCache {
 
     /** Keeps a choice that no other node has confirmed. It is never passed on as a copy, or it could replace the real assignment. */
     void guess(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
-        put(key, new Entry(endpoint, true, idleNanos, nowNanos));
+        store(key, new Entry(endpoint, true, idleNanos, nowNanos), capacity.hasRoom(), (old, guess) -> guess);
     }
 
+    /** Keeps what an owner has replied. That may be a proposal for which it had no room. */
     void put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
-        put(key, new Entry(endpoint, false, idleNanos, nowNanos));
+        store(key, new Entry(endpoint, false, idleNanos, nowNanos), capacity.hasRoom(), (old, reply) -> reply);
     }
 
-    /** Keeps another node's copy, if there is room and this cache has none. The owner is asked before it is used. */
+    /** Keeps the copy of an assignment that an owner has. */
+    void keep(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
+        store(key, new Entry(endpoint, false, idleNanos, nowNanos), capacity.hasReserve(), (old, copy) -> copy);
+    }
+
+    /** Keeps another node's copy, if this cache has none. The owner is asked before it is used. */
     void adopt(SessionKey key, String endpoint, long idleNanos, long usedNanos) {
         Entry copy = new Entry(endpoint, false, idleNanos, usedNanos);
         copy.doubted = true;
-        if (entries.size() < capacity) {
-            entries.merge(key, copy, (own, other) -> own.guessed ? other : own);
-            onUse.run();
-        }
+        store(key, copy, capacity.hasReserve(), (own, other) -> own.guessed ? other : own);
     }
 
-    private void put(SessionKey key, Entry entry) {
-        if (entries.size() >= capacity && !entries.containsKey(key)) {
-            dropAny();
-        }
-        entries.put(key, entry);
+    /** @param choice between an existing entry and the new one */
+    private void store(SessionKey key, Entry entry, boolean mayAdd, BinaryOperator<Entry> choice) {
+        mapOf(key).compute(key, (same, old) -> {
+            if (old != null) {
+                return choice.apply(old, entry);
+            }
+            if (!mayAdd) {
+                return null;
+            }
+            capacity.add(heapBytes(key));
+            return entry;
+        });
         onUse.run();
     }
 
+    private void remove(SessionKey key, Entry entry) {
+        if (mapOf(key).remove(key, entry)) {
+            capacity.add(-heapBytes(key));
+        }
+    }
+
+    private static long heapBytes(SessionKey key) {
+        return SESSION_BYTES + key.key().length();
+    }
+
     void expire(long nowNanos) {
-        entries.values().removeIf(entry -> entry.isIdle(nowNanos));
+        forEachEntry((key, entry) -> {
+            if (entry.isIdle(nowNanos)) {
+                remove(key, entry);
+            }
+        });
     }
 
     /** Assignments used since the last call, by partition. */
     Map<Integer, List<Session>> usedSinceLastCall(long nowNanos) {
         Map<Integer, List<Session>> used = new HashMap<>();
-        for (Map.Entry<SessionKey, Entry> entry : entries.entrySet()) {
-            Entry value = entry.getValue();
-            if (value.isShared(nowNanos) && value.usedNanos - value.reportedNanos > 0) {
-                value.reportedNanos = value.usedNanos;
-                used.computeIfAbsent(entry.getKey().partition(), p -> new ArrayList<>())
-                        .add(value.session(entry.getKey()));
+        forEachEntry((key, entry) -> {
+            if (entry.isShared(nowNanos) && entry.usedNanos - entry.reportedNanos > 0) {
+                entry.reportedNanos = entry.usedNanos;
+                used.computeIfAbsent(key.partition(), p -> new ArrayList<>()).add(entry.session(key));
             }
-        }
+        });
         return used;
     }
 
     /** Everything cached of one partition. */
     List<Session> ofPartition(int partition, long nowNanos) {
-        List<Session> found = new ArrayList<>();
-        for (Map.Entry<SessionKey, Entry> entry : entries.entrySet()) {
-            if (entry.getKey().partition() == partition && entry.getValue().isShared(nowNanos)) {
-                found.add(entry.getValue().session(entry.getKey()));
-            }
-        }
-        return found;
+        return partitions.get(partition).entrySet().stream()
+                .filter(entry -> entry.getValue().isShared(nowNanos))
+                .map(entry -> entry.getValue().session(entry.getKey()))
+                .toList();
     }
 
     /** The partitions that have a session here. */
     IntStream partitions() {
-        return entries.keySet().stream().mapToInt(SessionKey::partition).distinct();
+        return IntStream.range(0, partitions.size())
+                .filter(partition -> !partitions.get(partition).isEmpty());
     }
 
     /** @param each receives each assignment and its idle time in milliseconds */
     void forEach(long nowNanos, ObjLongConsumer<Session> each) {
-        entries.forEach((key, entry) -> {
+        forEachEntry((key, entry) -> {
             if (entry.isShared(nowNanos)) {
                 each.accept(entry.session(key), TimeUnit.NANOSECONDS.toMillis(nowNanos - entry.usedNanos));
             }
@@ -171,19 +214,7 @@ final class SessionCache {
     }
 
     int size() {
-        return entries.size();
-    }
-
-    /** The owner is authoritative, so evicting any entry costs only one query. */
-    private void dropAny() {
-        Iterator<SessionKey> borrowed = victims.getAndSet(null);
-        Iterator<SessionKey> victim = borrowed != null && borrowed.hasNext()
-                ? borrowed
-                : entries.keySet().iterator();
-        if (victim.hasNext()) {
-            entries.remove(victim.next());
-        }
-        victims.set(victim);
+        return partitions.stream().mapToInt(Map::size).sum();
     }
 
     private static final class Entry {

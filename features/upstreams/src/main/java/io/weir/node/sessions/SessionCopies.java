@@ -133,7 +133,16 @@ final class SessionCopies {
 
     void keep(Session session) {
         SessionKey key = new SessionKey(session.upstream(), session.key());
-        cache.put(key, session.endpoint(), TimeUnit.MILLISECONDS.toNanos(session.idleMillis()), System.nanoTime());
+        cache.keep(key, session.endpoint(), TimeUnit.MILLISECONDS.toNanos(session.idleMillis()), System.nanoTime());
+    }
+
+    /** Whether this node knows the key or has room for it. Otherwise a refusal is counted. */
+    boolean admit(SessionKey key) {
+        boolean admitted = cache.capacity().hasRoom() || local(key) != null;
+        if (!admitted) {
+            cache.capacity().countRefusal();
+        }
+        return admitted;
     }
 
     /** This node's copy. Does not count as a use. */

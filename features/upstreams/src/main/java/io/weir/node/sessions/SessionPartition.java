@@ -36,9 +36,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>A new owner first collects the nodes' cached sessions. That can miss some: a node may reply late or join later, and files
  * have only hashes of keys. So until the sessions from before its start have expired, it looks for a copy of each unknown key.
+ *
+ * <p>While its node has no room for another copy, it returns the proposal for a new key without keeping it.
  */
 final class SessionPartition {
-    static final int MAX_SESSIONS = 100_000;
     private static final int MAX_WAITING = 10_000;
     private static final Duration RECALL_BOUND = Duration.ofMillis(500);
     private static final Duration REMEMBER_BOUND = Duration.ofMillis(200);
@@ -53,7 +54,7 @@ final class SessionPartition {
     private final Supplier<SessionNodes> agents;
     private final ActorContext<SessionPartitionCommand> context;
     private final long startNanos = System.nanoTime();
-    private final SessionTable table = new SessionTable(MAX_SESSIONS);
+    private final SessionTable table = new SessionTable();
 
     private final StashBuffer<SessionPartitionCommand> waiting;
     private final TimerScheduler<SessionPartitionCommand> timers;
@@ -179,26 +180,37 @@ final class SessionPartition {
             searching.put(key, new ArrayList<>(List.of(assign)));
             context.pipeToSelf(
                     search(key, assign, now),
-                    (endpoint, failure) -> new SessionPartitionCommand.Searched(key, Optional.ofNullable(endpoint)));
+                    (endpoint, failure) -> new SessionPartitionCommand.Searched(
+                            key, failure == null ? endpoint : Optional.empty(), failure != null));
         }
     }
 
-    private CompletionStage<String> search(SessionKey key, SessionMessage.Assign assign, long now) {
+    /** Empty if the key is new and there is no room for it. */
+    private CompletionStage<Optional<String>> search(SessionKey key, SessionMessage.Assign assign, long now) {
         var proposal = new SessionMessage.Session(key.upstream(), key.key(), assign.proposed(), assign.idleMillis());
-        if (now - startNanos > TimeUnit.MILLISECONDS.toNanos(assign.idleMillis())) {
-            return arbiter.choose(proposal);
-        }
-        return copies.find(key)
-                .thenCompose(copy ->
-                        copy.isPresent() ? CompletableFuture.completedFuture(copy.get()) : arbiter.choose(proposal));
+        CompletionStage<Optional<String>> found = now - startNanos > TimeUnit.MILLISECONDS.toNanos(assign.idleMillis())
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : copies.find(key);
+        return found.thenCompose(copy -> copy.isPresent() || !copies.admit(key)
+                ? CompletableFuture.completedFuture(copy)
+                : arbiter.choose(proposal).thenApply(Optional::of));
     }
 
-    /** Without a result, the proposers keep their guesses and ask again. */
+    /** After a failure, the proposers keep their guesses and ask again. */
     private Behavior<SessionPartitionCommand> searched(SessionPartitionCommand.Searched result) {
-        List<SessionMessage.Assign> proposals = Objects.requireNonNull(searching.remove(result.key()));
-        result.endpoint()
-                .ifPresent(found -> proposals.forEach(assign ->
-                        assign(result.key(), assign, found.equals(assign.lost()) ? assign.proposed() : found)));
+        SessionKey key = result.key();
+        for (SessionMessage.Assign assign : Objects.requireNonNull(searching.remove(key))) {
+            if (result.endpoint().isPresent() || table.has(key, System.nanoTime())) {
+                assign(
+                        key,
+                        assign,
+                        result.endpoint()
+                                .filter(found -> !found.equals(assign.lost()))
+                                .orElse(assign.proposed()));
+            } else if (!result.failed()) {
+                assign.replyTo().tell(new SessionMessage.Assigned(assign.proposed()));
+            }
+        }
         return Behaviors.same();
     }
 
@@ -243,6 +255,9 @@ final class SessionPartition {
 
     private void refresh(SessionMessage.Session session, ActorRef<SessionDeskMessage> sessionAgent) {
         SessionKey key = new SessionKey(session.upstream(), session.key());
+        if (!table.has(key, System.nanoTime()) && !copies.admit(key)) {
+            return;
+        }
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
         Result held =
                 table.refresh(key, session.endpoint(), idleNanos, SessionNodes.bit(sessionAgent), System.nanoTime());
@@ -276,8 +291,11 @@ final class SessionPartition {
         /** A message from a node. */
         record Wire(SessionMessage message) implements SessionPartitionCommand {}
 
-        /** @param endpoint of the newest copy, or the arbiter's choice; empty if too few nodes have replied */
-        record Searched(SessionKey key, Optional<String> endpoint) implements SessionPartitionCommand {}
+        /**
+         * @param endpoint of the newest copy, or the arbiter's choice
+         * @param failed whether too few nodes have replied
+         */
+        record Searched(SessionKey key, Optional<String> endpoint, boolean failed) implements SessionPartitionCommand {}
 
         /** No other node confirmed its copy in time. */
         record NotRemembered(long number) implements SessionPartitionCommand {}

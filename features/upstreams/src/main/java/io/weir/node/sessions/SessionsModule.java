@@ -36,6 +36,7 @@ public final class SessionsModule implements NodeModule {
                         node.snapshots(),
                         node.settings().dataDir()));
         sessions.registerMetrics(node.metrics());
+        node.addWarning(sessions::warning);
         node.provide(SessionService.class, sessions);
         node.provide(SessionService.SessionQuery.class, sessions);
     }

@@ -8,6 +8,7 @@ import io.weir.node.cluster.Services;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.SealedFile;
 import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.InProcessCluster;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,67 @@ class ClusterSessionsTest {
                         .isEqualTo("a:" + i);
             }
         }
+    }
+
+    @Test
+    void withoutRoomNewKeysAreRefusedAndNoSessionIsForgotten(@TempDir Path directory) {
+        List<ClusterSessions> nodes = new ArrayList<>();
+        List<KeyCapacity> capacities =
+                Stream.generate(() -> new KeyCapacity(1 << 20)).limit(3).toList();
+        try (InProcessCluster cluster = InProcessCluster.of(
+                3,
+                directory,
+                system -> nodes.add(ClusterSessions.start(
+                        system,
+                        ClusterCalls.start(system),
+                        upstream -> 600_000,
+                        directory.resolve("sessions-" + nodes.size()),
+                        capacities.get(nodes.size()))))) {
+            for (ClusterSessions node : nodes) {
+                Await.until(() -> "the owners have all sessions", () -> {
+                    assertThat(assignAllOnce(node, "a:1")).containsOnly("a:1");
+                    return count(node) == SESSIONS;
+                });
+            }
+            capacities.forEach(capacity -> capacity.add(1 << 20));
+
+            for (int i = 0; i < SESSIONS; i++) {
+                assertThat(assign(nodes.get(0), "late" + i, "b:1", null)).isEqualTo("b:1");
+                assertThat(nodes.get(0).cached("u", "late" + i)).isNull();
+                assertThat(assign(nodes.get(1), "late" + i, "c:1", null)).isEqualTo("c:1");
+            }
+            assertThat(capacities.stream().mapToLong(KeyCapacity::refusals).sum())
+                    .isGreaterThanOrEqualTo(2L * SESSIONS);
+            assertThat(nodes.get(0).warning()).get().asString().contains("new keys are refused");
+            assertThat(count(nodes.get(0))).isEqualTo(SESSIONS);
+            assertThat(assign(nodes.get(1), "new0", "moved:1", "a:1")).isEqualTo("moved:1");
+
+            cluster.kill(2);
+            List<String> kept = assignAllOnce(nodes.get(1), "b:1");
+            assertThat(kept.get(0)).isEqualTo("moved:1");
+            assertThat(kept.subList(1, SESSIONS)).containsOnly("a:1");
+
+            capacities.forEach(capacity -> capacity.add(-(1 << 20)));
+            assign(nodes.get(0), "later", "d:1", null);
+            assertThat(nodes.get(0).cached("u", "later")).isEqualTo("d:1");
+        }
+    }
+
+    @Test
+    void theRoomOfIdleSessionsBecomesFree() {
+        SessionCache cache = new SessionCache(new KeyCapacity(1), () -> {});
+        SessionKey first = new SessionKey("u", "first");
+        SessionKey second = new SessionKey("u", "second");
+        cache.put(first, "a:1", 10, 0);
+        cache.put(second, "a:1", 10, 0);
+        cache.put(first, "b:1", 10, 0);
+        assertThat(cache.use(first, 0)).isEqualTo("b:1");
+        assertThat(cache.use(second, 0)).isNull();
+
+        cache.expire(11);
+        cache.put(second, "a:1", 10, 11);
+
+        assertThat(cache.use(second, 11)).isEqualTo("a:1");
     }
 
     @Test
@@ -184,7 +247,7 @@ class ClusterSessionsTest {
             AtomicReference<Address> seed =
                     new AtomicReference<>(before.system(0).address());
             ActorSystem<Void> system = before.startEdge(() -> List.of(seed.get()));
-            SessionCache stored = new SessionCache(1, () -> {});
+            SessionCache stored = new SessionCache(KeyCapacity.ofHeap(), () -> {});
             stored.put(new SessionKey("u", "stored"), "s:1", TimeUnit.HOURS.toNanos(1), 0);
             SessionFile.open(directory.resolve("edge")).save(stored, 0, System.currentTimeMillis());
             ClusterSessions edge = ClusterSessions.start(
@@ -326,7 +389,7 @@ class ClusterSessionsTest {
     void findsTheNewestCopyInTheFileOfAnyCoreNodeAfterARestartOfAll(@TempDir Path directory) {
         // Each node has missed a third of the moves.
         for (int node = 0; node < 3; node++) {
-            SessionCache cache = new SessionCache(SESSIONS, () -> {});
+            SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
             for (int i = 0; i < SESSIONS; i++) {
                 boolean current = i % 3 != node;
                 cache.put(
@@ -374,7 +437,7 @@ class ClusterSessionsTest {
     void aSessionThatWasIdleForTooLongIsForgottenAndADamagedFileIsSetAside(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("sessions");
         SessionKey key = new SessionKey("u", "k");
-        SessionCache cache = new SessionCache(10, () -> {});
+        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
         cache.put(key, "a:1", TimeUnit.SECONDS.toNanos(60), 0);
         SessionFile.open(file).save(cache, TimeUnit.SECONDS.toNanos(20), 100_000);
         assertThat(SessionFile.open(file).find(key, 139_000)).isEqualTo(new SessionCopies.Copy("a:1", 59_000));

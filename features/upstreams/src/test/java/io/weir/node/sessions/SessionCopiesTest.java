@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.testkit.LocalCalls;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -82,7 +83,7 @@ class SessionCopiesTest {
     void aCopyIsSentOnceAndReplacesOnlyAGuess() {
         SessionCopies sender = cached(a, "x:1", 0);
         SessionCopies moved = cached(b, "moved:1", 10);
-        SessionCache guessing = new SessionCache(10, () -> {});
+        SessionCache guessing = new SessionCache(KeyCapacity.ofHeap(), () -> {});
         guessing.guess(KEY, "guess:1", TimeUnit.HOURS.toNanos(1), System.nanoTime());
         new SessionCopies(c, guessing, SessionFile.open(folder.resolve("none")));
         empty(a.join("edge"));
@@ -118,7 +119,7 @@ class SessionCopiesTest {
 
     @Test
     void aGuessIsNoCopyAndHoldsOnlyWhileTheNodeIsIsolated() {
-        SessionCache cache = new SessionCache(1, () -> {});
+        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
         SessionCopies isolated = new SessionCopies(a, cache, SessionFile.open(folder.resolve("none")));
         restored(b, "real:1", 10);
         empty(c);
@@ -143,7 +144,8 @@ class SessionCopiesTest {
     }
 
     private SessionCopies empty(LocalCalls node) {
-        return new SessionCopies(node, new SessionCache(1, () -> {}), SessionFile.open(folder.resolve("none")));
+        return new SessionCopies(
+                node, new SessionCache(KeyCapacity.ofHeap(), () -> {}), SessionFile.open(folder.resolve("none")));
     }
 
     private SessionCopies cached(LocalCalls node, String endpoint, int minutesAgo) {
@@ -153,11 +155,11 @@ class SessionCopiesTest {
     private SessionCopies restored(LocalCalls node, String endpoint, int minutesAgo) {
         Path file = folder.resolve(node.self());
         SessionFile.open(file).save(cacheWith(endpoint, minutesAgo), System.nanoTime(), System.currentTimeMillis());
-        return new SessionCopies(node, new SessionCache(1, () -> {}), SessionFile.open(file));
+        return new SessionCopies(node, new SessionCache(KeyCapacity.ofHeap(), () -> {}), SessionFile.open(file));
     }
 
     private static SessionCache cacheWith(String endpoint, int minutesAgo) {
-        SessionCache cache = new SessionCache(1, () -> {});
+        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
         cache.put(KEY, endpoint, TimeUnit.HOURS.toNanos(1), System.nanoTime() - TimeUnit.MINUTES.toNanos(minutesAgo));
         return cache;
     }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Introspector implements TokenValidator {
     private static final Logger LOG = LoggerFactory.getLogger(Introspector.class);
-    private static final int REMEMBERED = 16 * 1024;
+    private static final int REMEMBERED = TokenCache.sizeForHeap(16 * 1024);
     private static final int REFUSALS_REMEMBERED = 4 * 1024;
     /** Limit on concurrent calls. */
     private static final int MAX_CONCURRENT_CALLS = 1_000;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * cached one costs a hash and a lookup. Thread-safe, never blocks.
  */
 final class JwtVerifier implements TokenValidator {
-    private static final int REMEMBERED = 32 * 1024;
+    private static final int REMEMBERED = TokenCache.sizeForHeap(32 * 1024);
     private static final int MIN_REMEMBERED = 8;
     private static final int MAX_OF_ISSUER_LENGTH = 256 * 1024;
     private static final int REFUSALS_REMEMBERED = 4 * 1024;

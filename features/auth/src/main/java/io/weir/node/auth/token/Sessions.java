@@ -48,7 +48,7 @@ public final class Sessions {
 
     private static final Pattern SECONDS = Pattern.compile("[1-9][0-9]{0,9}");
 
-    private static final int REMEMBERED = 16 * 1024;
+    private static final int REMEMBERED = TokenCache.sizeForHeap(16 * 1024);
     private static final int LONG_REMEMBERED = 512;
     /** Browsers keep cookies of 4096 bytes, with name and attributes. */
     public static final int MAX_PART_LENGTH = 3_900;

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TokenCache<E extends TokenCache.Entry> {
     private static final int WAYS = 8;
+    private static final int MAX_GROWTH = 8;
 
     /** A cached result for one token. */
     abstract static class Entry {
@@ -26,6 +27,21 @@ final class TokenCache<E extends TokenCache.Entry> {
 
     private final AtomicReferenceArray<@Nullable E> places;
     private final int setMask;
+
+    /**
+     * The size for a cache that grows with the heap. A place that is not in use costs four bytes, and a token about 2 kB.
+     *
+     * @param min a power of two: the size for a heap of 256 MiB
+     */
+    static int sizeFor(long heapBytes, int min) {
+        // Collectors report a little less than -Xmx.
+        long times = (heapBytes + heapBytes / 8) / (256 << 20);
+        return min * (int) Long.highestOneBit(Math.max(1, Math.min(MAX_GROWTH, times)));
+    }
+
+    static int sizeForHeap(int min) {
+        return sizeFor(Runtime.getRuntime().maxMemory(), min);
+    }
 
     /** @param size a power of two, at least 8 */
     TokenCache(int size) {

@@ -437,4 +437,10 @@ class JwtVerifierTest {
             super(hash.clone(), 100);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"128, 32", "251, 32", "487, 64", "1000, 128", "1536, 128", "16384, 256"})
+    void theCacheGrowsWithTheHeap(long mebibytes, int size) {
+        assertThat(TokenCache.sizeFor(mebibytes << 20, 32)).isEqualTo(size);
+    }
 }

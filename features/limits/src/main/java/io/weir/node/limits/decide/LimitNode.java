@@ -11,6 +11,7 @@ import io.weir.node.limits.decide.MemberMessage.Mode;
 import io.weir.node.limits.decide.MemberMessage.Pings;
 import io.weir.node.limits.decide.MemberMessage.Pongs;
 import io.weir.node.limits.decide.MemberMessage.Spent;
+import io.weir.node.state.decide.KeyCapacity;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -53,6 +54,7 @@ public final class LimitNode {
     private final MemberHeartbeats heartbeats;
     private final PingSender pings;
     private final LocalOwners owners;
+    private final KeyCapacity slowCapacity;
 
     private final WitnessCopies copies = new WitnessCopies();
     private final CreditReports reports = new CreditReports();
@@ -70,15 +72,20 @@ public final class LimitNode {
     /** Whether this node has shares, and so must notice when pings end. */
     private boolean watching;
 
-    /** @param onGrant receives each cell that has got a reply from its owner */
-    public LimitNode(NodeLeases leases, Network network, Consumer<LimitCell> onGrant, long nowNanos) {
+    /**
+     * @param slowCapacity for the buckets of slow limits that this node owns
+     * @param onGrant receives each cell that has got a reply from its owner
+     */
+    public LimitNode(
+            NodeLeases leases, Network network, KeyCapacity slowCapacity, Consumer<LimitCell> onGrant, long nowNanos) {
+        this.slowCapacity = slowCapacity;
         this.self = leases.membership().self;
         this.times = leases.times();
         this.leases = leases;
         this.network = network;
         this.onGrant = onGrant;
         this.heartbeats = new MemberHeartbeats(self, times, nowNanos);
-        this.owners = new LocalOwners(times, heartbeats, network::send, reports, this::claimChanged);
+        this.owners = new LocalOwners(times, heartbeats, network::send, reports, slowCapacity, this::claimChanged);
         this.pings = new PingSender(self, times, heartbeats, reports, owners::claim, network::send, nowNanos);
         this.sweptNanos = nowNanos;
         this.watchedNanos = nowNanos;
@@ -159,6 +166,9 @@ public final class LimitNode {
 
     public void receive(String member, MemberMessage message, long nowNanos) {
         if (message instanceof Ask ask) {
+            if (!slowCapacity.hasRoom()) {
+                sweepIfDue(nowNanos); // buckets may have refilled while the node was at rest
+            }
             if (owners.ask(ask, nowNanos)) {
                 pings.askedBy(member, ask, nowNanos);
             }
@@ -288,6 +298,10 @@ public final class LimitNode {
             }
         }
         pings.send(leases.isInDoubt() || owners.isWaiting(), leases.isInDoubt(), nowNanos);
+        sweepIfDue(nowNanos);
+    }
+
+    private void sweepIfDue(long nowNanos) {
         if (nowNanos - sweptNanos >= SWEEP_NANOS) {
             sweptNanos = nowNanos;
             leases.forgetIdle(nowNanos);

@@ -6,10 +6,13 @@ import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.MemberMessage.Claimed;
 import io.weir.node.limits.decide.MemberMessage.Mode;
+import io.weir.node.state.decide.KeyCapacity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -25,6 +28,7 @@ final class LocalOwners {
     private final MemberHeartbeats heartbeats;
     private final BiConsumer<String, MemberMessage> network;
     private final CreditReports reports;
+    private final KeyCapacity slowCapacity;
     private final Listener listener;
     private final @Nullable Owner[] owners = new Owner[BucketKey.PARTITIONS];
     /** Those that wait for something: reports, a majority, or a witness. */
@@ -73,7 +77,9 @@ final class LocalOwners {
             MemberHeartbeats heartbeats,
             BiConsumer<String, MemberMessage> network,
             CreditReports reports,
+            KeyCapacity slowCapacity,
             Listener listener) {
+        this.slowCapacity = slowCapacity;
         this.times = times;
         this.heartbeats = heartbeats;
         this.network = network;
@@ -92,6 +98,7 @@ final class LocalOwners {
         release(state.partition(), Long.MAX_VALUE, nowNanos);
         Owner owner = new Owner(state, sinceNanos);
         state.setNeighbours(neighbours);
+        state.setSlowCapacity(slowCapacity);
         owners[state.partition()] = owner;
         count++;
         update(owner, nowNanos);
@@ -246,6 +253,10 @@ final class LocalOwners {
             owner.state.offerCredit(nowNanos);
             proceed(owner, nowNanos);
         });
+        slowCapacity.set(Arrays.stream(owners)
+                .filter(Objects::nonNull)
+                .mapToLong(owner -> owner.state.slowBytes())
+                .sum());
     }
 
     private boolean serves(Owner owner, long nowNanos) {

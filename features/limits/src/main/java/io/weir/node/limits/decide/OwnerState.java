@@ -6,6 +6,7 @@ import io.weir.node.limits.decide.LeaseMessage.Held;
 import io.weir.node.limits.decide.LeaseMessage.Ping;
 import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.LeaseMessage.Return;
+import io.weir.node.state.decide.KeyCapacity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,6 +28,9 @@ public final class OwnerState {
     /** At this size, new keys are rejected until others are evicted. */
     private static final int MAX_BUCKETS = 50_000;
 
+    /** The heap of a bucket without leases, and without the bytes of its key. */
+    private static final long BUCKET_BYTES = 300;
+
     /** Bits for the lease number within an incarnation, so that ids increase across incarnations. */
     private static final int INCARNATION_SHIFT = 40;
 
@@ -37,7 +41,7 @@ public final class OwnerState {
     private static final long FIRST_WARM_UP_NANOS = 500_000_000L;
 
     private static final long FULL_NANOS = Long.MAX_VALUE / 4;
-    private static final long FULL_HOUSE_PAUSE = 1_000_000_000;
+    private static final long NO_ROOM_PAUSE_NANOS = 1_000_000_000;
 
     private final int partition;
     private final long incarnation;
@@ -55,6 +59,12 @@ public final class OwnerState {
     private final CopyWriter copies;
 
     private final OwnerCredit credit = new OwnerCredit();
+
+    /** Shared by the owners on a node. Only slow buckets count, because the others are full again, and evicted, within moments. */
+    private KeyCapacity slowCapacity = new KeyCapacity(Long.MAX_VALUE);
+
+    /** As of the last {@link #forgetIdle}. */
+    private long slowBytes;
 
     /** See {@link HandoverState#debtors}; until this owner serves. */
     private int debtors;
@@ -276,6 +286,10 @@ public final class OwnerState {
                 || restoring != null && ask.key().limit().isSlow()) {
             return Optional.empty();
         }
+        if (ask.charge() == 0 && !hasRoomFor(ask.key())) {
+            slowCapacity.countRefusal();
+            return Optional.of(grant(ask, 0, new OwnerBucket.Decision(0, NO_ROOM_PAUSE_NANOS), 0, 0));
+        }
         if (ask.charge() == 0 && copies.isHolding()) {
             cancelGrants(held -> held.isReplacedBy(ask));
         }
@@ -304,9 +318,6 @@ public final class OwnerState {
     }
 
     private Optional<Grant> decide(OwnerBucket bucket, Ask ask, long nowNanos) {
-        if (buckets.size() > MAX_BUCKETS) {
-            return Optional.of(grant(ask, 0, new OwnerBucket.Decision(0, FULL_HOUSE_PAUSE), 0, 0));
-        }
         long life = Math.min(times.lease(), members.lifeBeforeAnyWakes(nowNanos));
         if (life <= 0) {
             return Optional.empty();
@@ -477,15 +488,34 @@ public final class OwnerState {
                 ask.key(), incarnation, id, decision.tokens(), life, decision.pauseNanos(), ask.askSent(), rest);
     }
 
+    private boolean hasRoomFor(BucketKey key) {
+        return buckets.size() < MAX_BUCKETS && (!key.limit().isSlow() || slowCapacity.hasRoom())
+                || buckets.containsKey(key);
+    }
+
+    /** Does not check for room: the cost of a request that was admitted must not be lost. */
     private OwnerBucket bucket(BucketKey key) {
         OwnerBucket known = buckets.get(key);
         if (known == null) {
             known = unused(key);
-            if (buckets.size() <= MAX_BUCKETS) {
-                buckets.put(key, known);
+            buckets.put(key, known);
+            if (key.limit().isSlow()) {
+                slowCapacity.add(heapBytes(key));
             }
         }
         return known;
+    }
+
+    private static long heapBytes(BucketKey key) {
+        return BUCKET_BYTES + key.bytes().length;
+    }
+
+    void setSlowCapacity(KeyCapacity ofNode) {
+        slowCapacity = ofNode;
+    }
+
+    long slowBytes() {
+        return slowBytes;
     }
 
     private OwnerBucket unused(BucketKey key) {
@@ -613,10 +643,15 @@ public final class OwnerState {
         }
         buckets.entrySet().removeIf(entry -> entry.getValue().isEvictable(timeline(entry.getKey()), nowNanos));
         buckets.values().forEach(bucket -> bucket.compact(nowNanos));
-        copies.sized(buckets.keySet().stream()
-                .filter(key -> key.limit().isSlow())
-                .mapToLong(key -> HandoverState.bytes(key, 0))
-                .sum());
+        long wireBytes = 0;
+        slowBytes = 0;
+        for (BucketKey key : buckets.keySet()) {
+            if (key.limit().isSlow()) {
+                wireBytes += HandoverState.bytes(key, 0);
+                slowBytes += heapBytes(key);
+            }
+        }
+        copies.sized(wireBytes);
     }
 
     /** Stops granting permanently and returns the handover state. Empty during recovery, when it is unreliable. */

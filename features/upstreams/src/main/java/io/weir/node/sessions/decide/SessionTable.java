@@ -1,14 +1,13 @@
 package io.weir.node.sessions.decide;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The assignments of one session partition, with compare-and-set, idle timeout and LRU eviction.
+ * The assignments of one session partition, with compare-and-set and an idle timeout.
  *
  * <p>The first proposal for a key wins, and all proposers receive it. An assignment moves only if a proposer reports
  * its current endpoint as lost, so a second proposer that lost the same endpoint gets the new one.
@@ -20,13 +19,7 @@ public final class SessionTable {
     /** In place of an endpoint: a split has looked for the session at this upstream, and has not found it. */
     public static final String ELSEWHERE = "-";
 
-    private final int capacity;
     private final LinkedHashMap<SessionKey, Assignment> byUse = new LinkedHashMap<>(16, 0.75f, true);
-
-    /** @param capacity the maximum number of assignments, at least 1 */
-    public SessionTable(int capacity) {
-        this.capacity = capacity;
-    }
 
     /**
      * Returns the assignment after this proposal.
@@ -109,11 +102,6 @@ public final class SessionTable {
     private Assignment put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
         Assignment assignment = new Assignment(endpoint, idleNanos, nowNanos);
         byUse.put(key, assignment);
-        if (byUse.size() > capacity) {
-            Iterator<SessionKey> eldest = byUse.keySet().iterator();
-            eldest.next();
-            eldest.remove();
-        }
         return assignment;
     }
 
@@ -159,6 +147,17 @@ public final class SessionTable {
     public record SessionKey(String upstream, String key) {
         /** Part of the wire protocol; must be the same on all nodes. */
         public static final int PARTITIONS = 256;
+
+        /** The keys of one partition would otherwise share the low bits, which choose their place in a hash table. */
+        @Override
+        public int hashCode() {
+            return (31 * upstream.hashCode() + key.hashCode()) * 0x85EBCA6B;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof SessionKey that && key.equals(that.key) && upstream.equals(that.upstream);
+        }
 
         /** The partition that owns the key, 0 to {@link #PARTITIONS} - 1; the same on every node. */
         public int partition() {

@@ -7,13 +7,14 @@ import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SessionTableTest {
     private static final long IDLE = 1_000;
     private static final SessionKey KEY = new SessionKey("orders", "alice");
 
-    private final SessionTable table = new SessionTable(3);
+    private final SessionTable table = new SessionTable();
 
     @Test
     void theFirstProposalWinsAndOthersFollow() {
@@ -62,13 +63,13 @@ class SessionTableTest {
     }
 
     @Test
-    void theLeastRecentlyUsedGoesWhenTheTableIsFull() {
-        for (String key : new String[] {"1", "2", "3"}) {
-            table.propose(new SessionKey("orders", key), "a:1", null, IDLE, 0, 0);
-        }
-        table.refresh(new SessionKey("orders", "1"), "a:1", IDLE, 0, 1);
-        table.propose(new SessionKey("orders", "4"), "a:1", null, IDLE, 0, 2);
-        assertThat(table.list("orders", 10)).extracting(Map.Entry::getKey).containsExactly("3", "1", "4");
+    void theKeysOfOnePartitionSpreadOverAHashTable() {
+        assertThat(IntStream.range(0, 300_000)
+                        .mapToObj(i -> new SessionKey("orders", "user-" + i))
+                        .filter(key -> key.partition() == 7)
+                        .map(key -> (key.hashCode() ^ key.hashCode() >>> 16) & 255)
+                        .distinct())
+                .hasSizeGreaterThan(200);
     }
 
     @Test
@@ -80,7 +81,7 @@ class SessionTableTest {
     @Test
     void nodesThatFollowTheTableNeverDisagree() {
         Random random = new Random(7);
-        SessionTable shared = new SessionTable(1_000);
+        SessionTable shared = new SessionTable();
         Map<String, String> lastResponse = new HashMap<>();
         for (int step = 0; step < 20_000; step++) {
             String key = "k" + random.nextInt(20);

@@ -4,7 +4,7 @@ import { get, may, path, send, useData } from '../lib/api.js';
 import { Badge, Card, Dialog, Failure, Form, Heading, Loaded, Meter, Table } from '../lib/components.js';
 import * as format from '../lib/format.js';
 
-const CHECKS = { ports: 'Ports', clock: 'Clock', dns: 'DNS', 'cluster-tls': 'TLS', files: 'Files', disk: 'Disk' };
+const CHECKS = { ports: 'Ports', clock: 'Clock', dns: 'DNS', 'cluster-tls': 'TLS', files: 'Files', disk: 'Disk', memory: 'Memory' };
 const LOAD_SAMPLES = 5;
 
 const toneOf = ({ reachable, status }) => (!reachable ? 'critical' : status === 'up' ? 'good' : 'warning');

@@ -7,6 +7,7 @@ import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.LimitNode;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.NodeLeases;
+import io.weir.node.state.decide.KeyCapacity;
 import io.weir.policy.api.testkit.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,9 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
     private final Clock clock;
     private final NodeLeases leases;
     private final LimitNode limits;
+    /** Has room for 30 keys. */
+    final KeyCapacity slowCapacity = new KeyCapacity(9_000);
+
     private final SplittableRandom random;
     private final View view;
     private final List<Traffic> traffic = new ArrayList<>();
@@ -41,7 +45,7 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
         this.clock = clock;
         this.random = random;
         this.leases = new NodeLeases(name, world.times(), this::attendSoon);
-        this.limits = new LimitNode(leases, this, cell -> traffic.forEach(Traffic::decide), now());
+        this.limits = new LimitNode(leases, this, slowCapacity, cell -> traffic.forEach(Traffic::decide), now());
         this.view = new View(world, this);
     }
 

@@ -37,7 +37,11 @@ final class SlowLimitSimulationTest {
         int turn;
 
         Run(long seed, int nodes, LimitSpec limit, WireSetting wire, List<Planned> faults) {
-            keys = Setting.keys(limit, 3);
+            this(seed, nodes, Setting.keys(limit, 3), wire, faults);
+        }
+
+        Run(long seed, int nodes, List<BucketKey> keys, WireSetting wire, List<Planned> faults) {
+            this.keys = keys;
             world = new World(
                     new Setting(seed, nodes, keys, 0, wire, Traffic.Demand.SCRIPTED, faults),
                     Slip.NONE,
@@ -170,6 +174,26 @@ final class SlowLimitSimulationTest {
         List<OwnerState.View> views = new ArrayList<>();
         run.owner().step(now -> run.owner().limits().inspect(run.keys.get(0), true, views::add, now));
         assertThat(views).containsExactly(new OwnerState.View(3, 0, List.of()));
+    }
+
+    @Test
+    void anOwnerWithoutRoomRefusesNewKeysAndKeepsCountingTheOthers() {
+        Run run = new Run(1, 3, Setting.keys(daily(4), 31), WireSetting.QUIET, List.of());
+        for (int key = 0; key < 30; key++) {
+            run.send(key, 1, SECOND / 5);
+        }
+        assertThat(run.admitted).isEqualTo(30);
+
+        run.send(30, 3, 2 * SECOND);
+        assertThat(run.denied).as("the new key").isEqualTo(3);
+        assertThat(run.owner().slowCapacity.refusals()).isEqualTo(3);
+        run.send(0, 5, SECOND);
+        assertThat(run.admitted).as("with the rest of a known key").isEqualTo(33);
+
+        // A quarter of a day refills one token.
+        run.pass(22_000 * SECOND);
+        run.send(30, 1, SECOND);
+        assertThat(run.admitted).isEqualTo(34);
     }
 
     @Test
