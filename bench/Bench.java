@@ -17,6 +17,7 @@ final class Bench {
             case "websocket" -> new WebSocketBench(options).run();
             case "cache" -> new CacheBench(options).run();
             case "auth" -> new AuthBench(options).run();
+            case "policies" -> new PolicyBench(options).run();
             case "cluster" -> new ClusterBench(options).run();
             case "budget" -> new BudgetBench(options).run();
             case "customers" -> new CustomersBench(options).run();

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * {@code ./weir bench customers}: three nodes with the default heap, and stored consumers that each have a key, a rate and a quota. The
+ * {@code ./weir bench customers}: three nodes with the smallest heap, and stored consumers that each have a key, a rate and a quota. The
  * traffic is spread evenly over all keys. CPU is that of all threads of the three nodes, with the writes that follow a round.
  */
 final class CustomersBench {
@@ -36,7 +36,6 @@ final class CustomersBench {
     private int runs;
     private long rejected;
     private double memoryMb;
-    private boolean missed;
 
     /** In microseconds a request. */
     private record Cpu(double key, double plan) {}
@@ -54,7 +53,7 @@ final class CustomersBench {
 
     void run() throws IOException, InterruptedException, GeneralSecurityException {
         try (Lab own = new Lab(options, "BACKEND");
-                Fleet three = new Fleet(own, "weir-customers.yaml", "", List.of())) {
+                Fleet three = new Fleet(own, "weir-customers.yaml", "-Xmx256m", List.of())) {
             lab = own;
             fleet = three;
             lab.nginx("backend", "backend.conf");
@@ -65,36 +64,31 @@ final class CustomersBench {
                 lab.printWarnings();
             }
         }
-        report.write("-customers");
-        System.exit(missed ? 1 : 0);
+        report.writeAndExit("-customers");
     }
 
     private void measure() throws IOException, InterruptedException, GeneralSecurityException {
         double routeBefore = changeRoute();
         importUpTo(FEW);
         Cpu few = cpu(FEW);
-        row("rate and quota against the key alone, " + FEW + " consumers", few.plan / few.key, 2, "x");
-        row("import of " + many, importUpTo(many), 120, "s");
-        row("change of a route, against none stored (" + Math.round(routeBefore) + " ms)", changeRoute() / routeBefore, 1.25, "x");
+        report.target("rate and quota against the key alone, " + FEW + " consumers", few.plan / few.key, 2, "x");
+        report.target("import of " + many, importUpTo(many), 120, "s");
+        report.target("change of a route, against none stored (" + Math.round(routeBefore) + " ms)", changeRoute() / routeBefore, 1.25, "x");
         Cpu all = cpu(many);
-        row("rate and quota against the key alone, " + many + " consumers", all.plan / all.key, 2.5, "x");
-        row("the key alone, " + many + " against " + FEW, all.key / few.key, 1.5, "x");
-        row("p99 at " + PACED_PER_SECOND + " requests a second", paced(), 50, "ms");
+        report.target("rate and quota against the key alone, " + many + " consumers", all.plan / all.key, 2.5, "x");
+        report.target("the key alone, " + many + " against " + FEW, all.key / few.key, 1.5, "x");
+        report.target("p99 at " + PACED_PER_SECOND + " requests a second", paced(), 50, "ms");
         signUps(seconds);
-        row("sign-ups in parallel", signUps(seconds), -2_000, "/s");
-        row("one sign-up", medianMillis(101, number -> admin("/v1/consumers/single-" + number, "{}")), 20, "ms");
-        row("memory of a node, without mapped files", memoryMb, 700, "MB");
+        report.target("sign-ups in parallel", signUps(seconds), -2_000, "/s");
+        report.target("one sign-up", medianMillis(101, number -> admin("/v1/consumers/single-" + number, "{}")), 20, "ms");
+        report.target("memory of a node, without mapped files", memoryMb, 700, "MB");
         Fleet.Node last = fleet.nodes.get(Fleet.CORES - 1);
         fleet.end(last, true);
-        row("restart", fleet.start(List.of(last), 120).seconds(), 5, "s");
+        report.target("restart", fleet.start(List.of(last), 120).seconds(), 5, "s");
         requireKeys(last);
-        row("a new edge node is ready", fleet.add(1, 120).seconds(), 30, "s");
+        report.target("a new edge node is ready", fleet.add(1, 120).seconds(), 30, "s");
         requireKeys(fleet.nodes.get(Fleet.CORES));
-        row("requests that were wrongly rejected", rejected, 0, "");
-    }
-
-    private void row(String what, double value, double target, String unit) {
-        missed |= !report.target(what, value, target, unit);
+        report.target("requests that were wrongly rejected", rejected, 0, "");
     }
 
     /** With the CLI. Returns the seconds. */

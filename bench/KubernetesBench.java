@@ -30,7 +30,6 @@ final class KubernetesBench {
     private Fleet fleet;
     private int routes;
     private int changes;
-    private boolean missed;
 
     private interface Step {
         void run() throws IOException, InterruptedException;
@@ -66,8 +65,7 @@ final class KubernetesBench {
             System.err.println("weir bench: " + e.getMessage());
             System.exit(1);
         }
-        report.write("-kubernetes");
-        System.exit(missed ? 1 : 0);
+        report.writeAndExit("-kubernetes");
     }
 
     private void grow(int count) throws IOException, InterruptedException {
@@ -201,10 +199,8 @@ final class KubernetesBench {
     }
 
     private void row(String what, int target, double value, String unit, boolean hasTarget) {
-        boolean met = !hasTarget || value <= target;
-        missed |= !met;
         System.err.printf(Locale.ROOT, "%s: %.1f %s%n", what, value, unit);
         report.row("routes", routes, "what", what, "value", value, "unit", unit,
-                "target", hasTarget ? target : "", "met", hasTarget ? (met ? "yes" : "NO") : "");
+                "target", hasTarget ? target : "", "met", hasTarget ? report.judge(value <= target) : "");
     }
 }

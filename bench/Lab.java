@@ -29,10 +29,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Where everything under test runs: ports, configurations, processes, a folder that is gone afterwards. */
 final class Lab implements AutoCloseable {
+    /** The user's flags for all nodes. They take precedence over those of a benchmark. */
+    static final String JAVA_OPTIONS = System.getenv().getOrDefault("WEIR_JAVA_OPTS", "");
+
     final Options options;
     final Path work;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, String> words = new LinkedHashMap<>();
+    private final Map<String, String> settings = new LinkedHashMap<>();
     private final List<Process> processes = new ArrayList<>();
     private final Set<String> printed = new HashSet<>();
     private final HttpClient client;
@@ -82,6 +86,11 @@ final class Lab implements AutoCloseable {
         return Files.writeString(work.resolve(name), text);
     }
 
+    /** A setting of all nodes that start from now on, such as {@code WEIR_NODE_MAX_LAG}. */
+    void setting(String variable, String value) {
+        settings.put(variable, value);
+    }
+
     Process spawn(String name, String... command) throws IOException {
         return spawn(name, "", command);
     }
@@ -91,9 +100,8 @@ final class Lab implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(work.resolve(name + ".out").toFile());
-        if (!javaOptions.isEmpty()) {
-            builder.environment().put("WEIR_JAVA_OPTS", javaOptions);
-        }
+        builder.environment().putAll(settings);
+        builder.environment().put("WEIR_JAVA_OPTS", javaOptions + " " + JAVA_OPTIONS);
         Process process = builder.start();
         processes.add(process);
         return process;

@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * What was asked for.
  *
- * @param rows the groups of {@link RequestBench}; or rows of {@link ClusterBench} or {@link OverloadBench}, where none means all
+ * @param rows the groups of {@link RequestBench}; or rows of {@link PolicyBench}, {@link ClusterBench} or {@link OverloadBench}, where none means all
  * @param releases the folders of the distributions to measure, by name
  */
 record Options(
@@ -25,6 +25,7 @@ record Options(
             """
             usage: weir bench [all|GROUP...|baseline] [--beside DIR]... [--quick] [--rounds N] [--seconds N]
                    weir bench auth|websocket|cache [--quick] [--rounds N] [--seconds N]
+                   weir bench policies [ROW...] [--quick] [--rounds N] [--seconds N]
                    weir bench cluster [ROW...] [--quick]
                    weir bench budget|customers|steady|kubernetes [--quick]
                    weir bench overload [ROW...] [--quick] [--only-weir]
@@ -36,6 +37,7 @@ record Options(
                 start                    time to ready, idle memory, the first seconds of load
               baseline           plain without Weir
               auth               cost of authentication policies
+              policies           CPU and allocated bytes of each policy, against their targets; a row is one such as validate or xml
               websocket          10,000 idle WebSockets: memory and CPU
               cache              cache hits, compared with nginx and Varnish
               cluster            3, 9 and 25 nodes against their targets; the exit status is 1 if one is missed
@@ -76,6 +78,7 @@ record Options(
         Map<String, Path> releases = new LinkedHashMap<>(Map.of(Subject.WEIR, home));
         for (int i = 0; i < args.length; i++) {
             if (kind.equals("cluster") && ClusterBench.ROWS.contains(args[i])
+                    || kind.equals("policies") && PolicyBench.NAMES.contains(args[i])
                     || kind.equals("overload") && OverloadBench.ROWS.contains(args[i])) {
                 rows.add(args[i]);
                 continue;
@@ -86,7 +89,7 @@ record Options(
                 continue;
             }
             switch (args[i]) {
-                case "all", "baseline", "auth", "websocket", "cache", "cluster", "budget", "customers", "steady", "overload", "kubernetes" -> kind = args[i];
+                case "all", "baseline", "auth", "policies", "websocket", "cache", "cluster", "budget", "customers", "steady", "overload", "kubernetes" -> kind = args[i];
                 case "--beside" -> {
                     Path other = Path.of(args[++i]).toAbsolutePath().normalize();
                     releases.put(Subject.WEIR + " " + other.getFileName().toString().replaceFirst("^weir-", ""), other);
@@ -116,7 +119,7 @@ record Options(
                 kind,
                 rows,
                 rounds > 0 ? rounds : alternates ? (quick ? 3 : 9) : quick ? 2 : 3,
-                seconds > 0 ? seconds : alternates ? (quick ? 1 : 2) : quick ? 2 : 5,
+                seconds > 0 ? seconds : alternates ? (quick ? 1 : 2) : quick || kind.equals("policies") ? 2 : 5,
                 quick,
                 onlyWeir,
                 date,

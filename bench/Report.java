@@ -12,6 +12,7 @@ final class Report {
     private final Options options;
     private final Map<String, Object> head = new LinkedHashMap<>();
     private final List<Map<String, Object>> rows = new ArrayList<>();
+    private boolean missed;
 
     Report(Options options) {
         this.options = options;
@@ -37,16 +38,27 @@ final class Report {
     }
 
     /**
-     * Adds a row, and returns whether the value meets the target.
+     * Adds a row that says whether the value meets the target.
      *
      * @param target the most, or if negative the least
      */
-    boolean target(String what, double value, double target, String unit) {
+    void target(String what, double value, double target, String unit) {
         boolean met = target < 0 ? value >= -target : value <= target;
         String wanted = (target < 0 ? ">= " : "<= ") + Math.abs(target) + " " + unit;
         System.out.printf(Locale.ROOT, "%s: %.2f %s%n", what, value, unit);
-        row("what", what, "measured", value, "target", wanted.strip(), "met", met ? "yes" : "NO");
-        return met;
+        row("what", what, "measured", value, "target", wanted.strip(), "met", judge(met));
+    }
+
+    /** Records whether a target is met, and returns that for a row. */
+    String judge(boolean met) {
+        missed |= !met;
+        return met ? "yes" : "NO";
+    }
+
+    /** The exit status is 1 if a target is missed. */
+    void writeAndExit(String suffix) throws IOException {
+        write(suffix);
+        System.exit(missed ? 1 : 0);
     }
 
     void write(String suffix) throws IOException {

@@ -51,7 +51,6 @@ final class SteadyBench {
     private int changes;
     private int rejectedChanges;
     private long failed;
-    private boolean missed;
 
     /** A proxy with its load, and what was measured. */
     private final class Proxy implements AutoCloseable {
@@ -87,7 +86,7 @@ final class SteadyBench {
                 .about("rounds", TURNS)
                 .about("seconds", turnSeconds)
                 .about("java", Runtime.version().feature())
-                .about("java options", System.getenv().getOrDefault("WEIR_JAVA_OPTS", ""))
+                .about("java options", Lab.JAVA_OPTIONS)
                 .about("routes", routes)
                 .about("users", users)
                 .about("idle connections", idleConnections);
@@ -103,8 +102,7 @@ final class SteadyBench {
                 lab.printWarnings();
             }
         }
-        report.write("-steady");
-        System.exit(missed ? 1 : 0);
+        report.writeAndExit("-steady");
     }
 
     private void prepare() throws IOException, InterruptedException {
@@ -138,10 +136,10 @@ final class SteadyBench {
         lab.end(node.process());
         try (SteadyLoad load = load(startNode())) {
             int[] delays = await(load.arrivals(capacity / 2, turnSeconds));
-            target("p99 in the first " + turnSeconds + " s after a restart, at half of its capacity", millis(delays, 0.99), 100, "ms");
+            report.target("p99 in the first " + turnSeconds + " s after a restart, at half of its capacity", millis(delays, 0.99), 100, "ms");
         }
-        target("failed requests", failed, 0, "");
-        target("rejected changes", rejectedChanges, 0, "");
+        report.target("failed requests", failed, 0, "");
+        report.target("rejected changes", rejectedChanges, 0, "");
     }
 
     private void compare(Proxy weir, Proxy haproxy, double perSecond) throws IOException, InterruptedException {
@@ -157,8 +155,8 @@ final class SteadyBench {
         }
         double ratio = summarize(weir) / summarize(haproxy);
         report.row("stops of all loops", stopped.getCount(), "mean, ms", stopped.getAverage(), "time stopped, %", stopped.getSum() / (10 * TURNS * turnSeconds));
-        target("p99.9 against HAProxy's", ratio, 2, "x");
-        target("longest stop of all loops", Math.max(0, stopped.getMax()), 20, "ms");
+        report.target("p99.9 against HAProxy's", ratio, 2, "x");
+        report.target("longest stop of all loops", Math.max(0, stopped.getMax()), 20, "ms");
     }
 
     private Subject startNode() throws IOException, InterruptedException {
@@ -292,9 +290,5 @@ final class SteadyBench {
 
     private static double millis(int[] sortedMicros, double share) {
         return sortedMicros[(int) (sortedMicros.length * share)] / 1e3;
-    }
-
-    private void target(String what, double value, double target, String unit) {
-        missed |= !report.target(what, value, target, unit);
     }
 }

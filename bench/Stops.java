@@ -13,9 +13,9 @@ final class Stops {
         this.log = log;
     }
 
-    /** The flags of the JVM that make it write the log, after those of the environment. */
+    /** The flags of the JVM that make it write the log. */
     String javaOptions() {
-        return (System.getenv().getOrDefault("WEIR_JAVA_OPTS", "") + " -Xlog:safepoint:file=" + log + "::filecount=0").strip();
+        return "-Xlog:safepoint:file=" + log + "::filecount=0";
     }
 
     /** Those since the last call, in milliseconds. */
