@@ -40,8 +40,11 @@ final class AccessLog {
     private final NodeSettings.AccessLog settings;
 
     private AccessLog(@Nullable LineWriter writer, NodeSettings.AccessLog settings) {
-        var unused =
-                new AccessLogFormatter(settings.format(), settings.fields()); // reports mistakes before the node joins
+        // Reports mistakes before the node joins. The default has none, and a node without a log need not load the
+        // formatter.
+        if (!settings.format().equals("json") || !settings.fields().isEmpty()) {
+            var unused = new AccessLogFormatter(settings.format(), settings.fields());
+        }
         this.settings = settings;
         this.writer = writer;
     }

@@ -13,7 +13,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +26,7 @@ final class SessionCache {
     private final KeyCapacity capacity;
 
     /** By partition, so that a new owner gets its sessions without a scan of all. */
-    private final List<ConcurrentHashMap<SessionKey, Entry>> partitions = Stream.generate(
-                    () -> new ConcurrentHashMap<SessionKey, Entry>())
-            .limit(SessionKey.PARTITIONS)
-            .toList();
+    private final List<ConcurrentHashMap<SessionKey, Entry>> partitions = new ArrayList<>();
 
     private final Runnable onUse;
     private volatile boolean isolated;
@@ -39,6 +35,9 @@ final class SessionCache {
     SessionCache(KeyCapacity capacity, Runnable onUse) {
         this.onUse = onUse;
         this.capacity = capacity;
+        for (int i = 0; i < SessionKey.PARTITIONS; i++) {
+            partitions.add(new ConcurrentHashMap<>());
+        }
     }
 
     KeyCapacity capacity() {
