@@ -34,7 +34,6 @@ final class ClusterBench {
 
     private final Options options;
     private final Report report;
-    private boolean missed;
 
     private interface Step {
         void run() throws IOException, InterruptedException;
@@ -58,8 +57,7 @@ final class ClusterBench {
             attempt(() -> sevenCores(lab), "cores7");
             attempt(() -> busy(lab), "busy");
         }
-        report.write("-cluster");
-        System.exit(missed ? 1 : 0);
+        report.writeAndExit("-cluster");
     }
 
     private void step(Step step, String... rows) throws IOException, InterruptedException {
@@ -529,7 +527,7 @@ final class ClusterBench {
     }
 
     private void row(String row, String what, String target, String result, boolean holds) {
-        missed |= !holds;
+        report.judge(holds);
         String verdict = target.isEmpty() ? "" : holds ? "holds" : "MISSED";
         System.err.println(row + ": " + what + ": " + result);
         report.row("row", row, "measured", what, "target", target, "result", result, "status", verdict);

@@ -25,7 +25,6 @@ final class OverloadBench {
     private final Report report;
     private final EventLoop serverLoop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final EventLoop clientLoop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
-    private boolean missed;
 
     /** Three instances of a product, and their servers. */
     private record Balancer(Servers servers, List<Integer> ports) {}
@@ -53,9 +52,9 @@ final class OverloadBench {
             report.write("-overload");
         } catch (IOException e) {
             System.err.println("weir bench: " + e.getMessage());
-            missed = true;
+            report.judge(false);
         }
-        System.exit(missed ? 1 : 0);
+        report.exit();
     }
 
     /** Until the request path of the nodes, the servers and the clients is compiled. */
@@ -185,7 +184,7 @@ final class OverloadBench {
     private void print(String row, OverloadRow.Figure figure, List<String> products, Map<String, Double> results) {
         boolean holds = results.containsKey("weir") && figure.holds(results.get("weir"));
         boolean judged = !figure.relation().isEmpty();
-        missed |= !holds;
+        report.judge(holds);
         String target = judged ? figure.relation() + " " + ClusterBench.amount(figure.target(), figure.unit()) : "";
         List<Object> cells = new ArrayList<>(List.of("row", row, "measured", figure.what(), "target", target));
         for (String product : products) {

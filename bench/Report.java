@@ -55,9 +55,13 @@ final class Report {
         return met ? "yes" : "NO";
     }
 
-    /** The exit status is 1 if a target is missed. */
     void writeAndExit(String suffix) throws IOException {
         write(suffix);
+        exit();
+    }
+
+    /** The exit status is 1 if a target is missed. */
+    void exit() {
         System.exit(missed ? 1 : 0);
     }
 

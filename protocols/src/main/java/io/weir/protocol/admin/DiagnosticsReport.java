@@ -17,7 +17,7 @@ public record DiagnosticsReport(List<Check> checks, List<String> missing, List<T
     public record Task(String name, long intervalMillis, List<String> nodes) {}
 
     /**
-     * @param check {@code ports}, {@code clock}, {@code dns}, {@code cluster-tls}, {@code files} or {@code disk}, {@code memory}
+     * @param check {@code ports}, {@code clock}, {@code dns}, {@code cluster-tls}, {@code files}, {@code disk} or {@code memory}
      * @param status {@code ok}, {@code warning} or {@code critical}
      */
     public record Check(String node, String check, String status, String detail) {}
