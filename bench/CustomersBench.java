@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,7 @@ final class CustomersBench {
     private static final int CONNECTIONS = 32;
     private static final int PACED_CLIENTS = 100;
     private static final int PACED_PER_SECOND = 5_000;
+    private static final String STOPS = "safepoints-%p.log";
 
     /** Counts and usage are written within this time. */
     private static final int SETTLE_MILLIS = 3_500;
@@ -36,6 +38,9 @@ final class CustomersBench {
     private int runs;
     private long rejected;
     private double memoryMb;
+
+    /** Requests a second in the last round with a rate and a quota. */
+    private double capacity;
 
     /** In microseconds a request. */
     private record Cpu(double key, double plan) {}
@@ -53,7 +58,7 @@ final class CustomersBench {
 
     void run() throws IOException, InterruptedException, GeneralSecurityException {
         try (Lab own = new Lab(options, "BACKEND");
-                Fleet three = new Fleet(own, "weir-customers.yaml", "-Xmx256m", List.of())) {
+                Fleet three = new Fleet(own, "weir-customers.yaml", "-Xmx256m " + new Stops(own.work.resolve(STOPS)).javaOptions(), List.of())) {
             lab = own;
             fleet = three;
             lab.nginx("backend", "backend.conf");
@@ -77,7 +82,7 @@ final class CustomersBench {
         Cpu all = cpu(many);
         report.target("rate and quota against the key alone, " + many + " consumers", all.plan / all.key, 2.5, "x");
         report.target("the key alone, " + many + " against " + FEW, all.key / few.key, 1.5, "x");
-        report.target("p99 at " + PACED_PER_SECOND + " requests a second", paced(), 50, "ms");
+        measureSteadyLoad();
         signUps(seconds);
         report.target("sign-ups in parallel", signUps(seconds), -2_000, "/s");
         report.target("one sign-up", medianMillis(101, number -> admin("/v1/consumers/single-" + number, "{}")), 20, "ms");
@@ -86,9 +91,34 @@ final class CustomersBench {
         fleet.end(last, true);
         report.target("restart", fleet.start(List.of(last), 120).seconds(), 5, "s");
         requireKeys(last);
+        measureRestartOfAll();
         report.target("a new edge node is ready", fleet.add(1, 120).seconds(), 30, "s");
         requireKeys(fleet.nodes.get(Fleet.CORES));
         report.target("requests that were wrongly rejected", rejected, 0, "");
+    }
+
+    private void measureSteadyLoad() throws IOException, InterruptedException {
+        List<Stops> logs = new ArrayList<>();
+        for (Fleet.Node node : fleet.nodes) {
+            logs.add(new Stops(lab.work.resolve(STOPS.replace("%p", "" + node.process.pid()))));
+            logs.get(node.index).take();
+        }
+        report.target("p99 at " + PACED_PER_SECOND + " requests a second", paced(PACED_PER_SECOND, 6 * seconds), 50, "ms");
+        DoubleSummaryStatistics stops = new DoubleSummaryStatistics();
+        for (Stops log : logs) {
+            stops.combine(log.take());
+        }
+        report.row("stops of all loops", stops.getCount(), "mean, ms", stops.getAverage());
+        report.target("longest stop of all loops", Math.max(0, stops.getMax()), 20, "ms");
+    }
+
+    private void measureRestartOfAll() throws IOException, InterruptedException {
+        for (Fleet.Node node : fleet.nodes) {
+            fleet.end(node, true);
+        }
+        fleet.start(fleet.nodes, 120);
+        int perSecond = (int) capacity / 2;
+        report.target("p99 in the first " + 3 * seconds + " s after a restart of all, at half of the capacity (" + perSecond + "/s)", paced(perSecond, 3 * seconds), 100, "ms");
     }
 
     /** With the CLI. Returns the seconds. */
@@ -155,6 +185,9 @@ final class CustomersBench {
         double requests = outputs.stream().mapToDouble(text -> Lab.number(text, "(\\d+) requests in")).sum();
         double micros = (fleet.cpuSeconds() - before) * 1e6 / requests;
         System.out.printf(Locale.ROOT, "%s, %d consumers: %.0f requests a second, %.1f µs%n", path, consumers, requests / length, micros);
+        if (path.equals("/plan")) {
+            capacity = requests / length;
+        }
         return micros;
     }
 
@@ -194,9 +227,9 @@ final class CustomersBench {
     }
 
     /** Latency counts from the time at which a request was due, so a pause also delays those behind it. */
-    private double paced() throws IOException, InterruptedException {
-        int each = 6 * seconds * PACED_PER_SECOND / PACED_CLIENTS;
-        long interval = 1_000_000_000L * PACED_CLIENTS / PACED_PER_SECOND;
+    private double paced(int perSecond, int length) throws IOException, InterruptedException {
+        int each = length * perSecond / PACED_CLIENTS;
+        long interval = 1_000_000_000L * PACED_CLIENTS / perSecond;
         long[] nanos = new long[each * PACED_CLIENTS];
         AtomicLong failed = new AtomicLong();
         long start = System.nanoTime() + 500_000_000L;

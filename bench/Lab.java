@@ -192,7 +192,7 @@ final class Lab implements AutoCloseable {
                 HttpRequest.newBuilder(URI.create(subject.url())).timeout(Duration.ofSeconds(2));
         subject.headers().forEach(header -> request.header(header.split(": ")[0], header.split(": ")[1]));
         String last = "no response";
-        for (int attempt = 0; attempt < 300 && subject.process().isAlive(); attempt++) {
+        for (int attempt = 0; attempt < 900 && subject.process().isAlive(); attempt++) {
             try {
                 int status =
                         client.send(request.build(), BodyHandlers.discarding()).statusCode();

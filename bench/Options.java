@@ -27,7 +27,7 @@ record Options(
                    weir bench auth|websocket|cache [--quick] [--rounds N] [--seconds N]
                    weir bench policies [ROW...] [--quick] [--rounds N] [--seconds N]
                    weir bench cluster [ROW...] [--quick]
-                   weir bench budget|customers|steady|kubernetes [--quick]
+                   weir bench budget|customers|steady|loops|kubernetes [--quick]
                    weir bench overload [ROW...] [--quick] [--only-weir]
               all                Weir beside the nginx and HAProxy on the PATH, against its targets; in these groups:
                 plain, full              HTTP/1.1, without and with gateway policies
@@ -57,6 +57,7 @@ record Options(
               budget             3 nodes: what a budget and an idempotency key add to the median request
               customers          3 nodes with 1,000,000 stored consumers (--quick: a tenth), rates and quotas, against their targets
               steady             delays beside HAProxy with 20,000 routes, 100,000 users and changes (--quick: a tenth), against their targets
+              loops              the writes that event loops share; the rate of two loops against one (not with --quick)
               kubernetes         the controller on 3 nodes with 1,000 and 5,000 routes (--quick: a tenth), against its targets
               --dist DIR         measure this distribution, and build nothing
               --beside DIR       also measure this distribution, such as an earlier release""";
@@ -89,7 +90,7 @@ record Options(
                 continue;
             }
             switch (args[i]) {
-                case "all", "baseline", "auth", "policies", "websocket", "cache", "cluster", "budget", "customers", "steady", "overload", "kubernetes" -> kind = args[i];
+                case "all", "baseline", "auth", "policies", "websocket", "cache", "cluster", "budget", "customers", "steady", "loops", "overload", "kubernetes" -> kind = args[i];
                 case "--beside" -> {
                     Path other = Path.of(args[++i]).toAbsolutePath().normalize();
                     releases.put(Subject.WEIR + " " + other.getFileName().toString().replaceFirst("^weir-", ""), other);

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The table of {@code docs/performance.md}: Weir beside nginx and HAProxy. Each group of rows has new nodes. TLS is version 1.3 with
+ * The table of {@code docs/reference/performance.md}: Weir beside nginx and HAProxy. Each group of rows has new nodes. TLS is version 1.3 with
  * X25519, AES-128-GCM and a P-256 certificate.
  */
 final class RequestBench {

@@ -34,7 +34,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>The core uses no feature, and the runtime, the proxy and the log use no Pekko. See docs/architecture.md.</message>
+                  <message>The core uses no feature, and the runtime, the proxy and the log use no Pekko. See docs/dev/architecture.md.</message>
                   <excludes>
                     <exclude>io.weir:weir-feature-*</exclude>
                     <exclude>${weir.banned.library}</exclude>

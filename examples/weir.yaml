@@ -1,4 +1,4 @@
-# The configuration of ./weir demo. Reference of every field: docs/configuration.md
+# The configuration of ./weir demo. Reference of every field: docs/reference/configuration.md
 weir: 1
 
 # The demo creates the certificates. For your own node, run ./weir cert local --dir certs next to this file.

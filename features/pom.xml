@@ -40,7 +40,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>Only the tests of a feature may use the proxy. See docs/architecture.md.</message>
+                  <message>Only the tests of a feature may use the proxy. See docs/dev/architecture.md.</message>
                   <excludes>
                     <exclude>io.weir:weir-core-proxy:*:*:compile</exclude>
                   </excludes>

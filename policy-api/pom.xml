@@ -37,7 +37,10 @@
                 <include>io/weir/config/model/Policy.java</include>
                 <include>io/weir/config/parse/MappingReader.java</include>
                 <include>io/weir/config/parse/PolicyKind.java</include>
+                <include>io/weir/config/parse/Syntax.java</include>
                 <include>io/weir/config/parse/ValueParsers.java</include>
+                <include>io/weir/config/parse/ValueType.java</include>
+                <include>io/weir/config/parse/ValueTypes.java</include>
                 <include>io/weir/protocol/http/HeaderName.java</include>
                 <include>io/weir/protocol/http/Method.java</include>
                 <include>io/weir/protocol/http/ParsedResponse.java</include>

@@ -82,7 +82,7 @@ summarize() {
             skipped = skipped test ": " reason
         }
         # The first lines of the message, and the line of the test.
-        /^    <(failure|error)/ { failed = failed test; left = 8; inside = 1; sub(/^    <[^>]*>(<!\[CDATA\[)?/, "") }
+        /^    <(failure|error)/ { failed = failed test; left = 24; inside = 1; sub(/^    <[^>]*>(<!\[CDATA\[)?/, "") }
         inside && /^\tat / { left = 0 }
         inside && /^\tat .*Test\.java:/ { sub(/.*\(/, "at "); sub(/\).*/, ""); left = 1; inside = 0 }
         left > 0 && NF > 0 { failed = failed "\n    " substr($0, 1, 200); left-- }
@@ -251,6 +251,7 @@ run_tests() {
     PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
     PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
     need_fault_tools
+    need_site_tools
     command -v socat >/dev/null || missing="$missing socat"
     # A client of HTTP/3 that is not built on Netty.
     command -v gtlsclient >/dev/null || missing="$missing ngtcp2-client"
@@ -283,6 +284,7 @@ run_tests() {
     touch target/tested
     linters=passed
     wait $linting || { linters=FAILED; cat target/lint.log; }
+    build_site >target/site.log 2>&1 || { linters=FAILED; cat target/site.log; }
     # The promises of a cluster under faults include times, so it gets the whole machine.
     [ -n "$chosen" ] || maven -Pcompiled -Dtest=ProcessFaultsTest "$@" test || tests=FAILED
     [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED

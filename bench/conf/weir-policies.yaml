@@ -19,10 +19,12 @@ policies:
   - { name: csrf, csrf: {} }
   - { name: decompress, decompress: {} }
   - { name: errors, errors: { pages: [{ body: sorry }] } }
+  - { name: fault, fault: { delay: 1ms, share: 0.1% } }
   - { name: graphql, graphql: { max-depth: 10 } }
   - { name: headers, headers: { request: { set: { X-Team: green } } } }
   - { name: idempotency, idempotency: { max-store: 4GiB, client-share: 100% } }
   - { name: jwt, authenticate: { any-of: [{ jwt: { issuer: "https://id.example.com", audience: orders, jwks: "file:jwks.json" } }] } }
+  - { name: maintenance, maintenance: { allow: [127.0.0.0/8] } }
   - { name: mcp, mcp: {} }
   - { name: models, models: { routes: [{ model: m, to: [{ upstream: backend }] }] } }
   - { name: nginx-headers, nginx-headers: {} }

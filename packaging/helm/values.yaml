@@ -77,7 +77,7 @@ serviceMonitor:
   interval: 30s
   labels: {}
 
-# Node settings (docs/node-settings.md), such as weir.access-log.output: stdout.
+# Node settings (docs/reference/node-settings.md), such as weir.access-log.output: stdout.
 settings: {}
 
 # How long a pod goes on serving before it stops. The load balancer needs that time to notice: its checks' interval times their threshold.

@@ -9,18 +9,13 @@
     <file><source>${project.basedir}/../README.md</source></file>
     <file><source>${project.basedir}/../CHANGELOG.md</source></file>
     <file><source>${project.basedir}/../SECURITY.md</source></file>
+    <file><source>${project.basedir}/../CONTRIBUTING.md</source></file>
     <file><source>${project.build.directory}/rocksdbjni-${rocksdb.version}.jar</source><outputDirectory>lib</outputDirectory></file>
   </files>
   <fileSets>
     <fileSet><directory>${project.basedir}/src/main/dist/jvm</directory><outputDirectory>jvm</outputDirectory></fileSet>
     <fileSet><directory>${project.basedir}/../examples</directory><outputDirectory>examples</outputDirectory></fileSet>
     <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
-    <fileSet><directory>${project.basedir}/../features</directory><outputDirectory>features</outputDirectory><includes><include>*/docs/*.md</include></includes></fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../cluster-config/src/main/resources/io/weir/config/formation</directory>
-      <outputDirectory>profiles</outputDirectory>
-      <includes><include>defaults.conf</include><include>profile-*.conf</include></includes>
-    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet><outputDirectory>lib</outputDirectory><scope>runtime</scope><excludes><exclude>org.rocksdb:rocksdbjni</exclude></excludes></dependencySet>

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 final class Completion {
     /** The commands that the launcher gives to other programs. */
     private static final List<String> OTHERS =
-            List.of("demo", "node", "check", "schema", "import", "hash", "audit", "recover", "cert local");
+            List.of("demo", "node", "check", "schema", "help", "import", "hash", "audit", "recover", "cert local");
 
     private static final String BASH =
             """

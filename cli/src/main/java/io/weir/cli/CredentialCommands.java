@@ -99,7 +99,7 @@ final class CredentialCommands {
         }
     }
 
-    /** The format of docs/consumers.md, which the admin API makes too. */
+    /** The format of docs/reference/consumers.md, which the admin API makes too. */
     private static String randomKey() {
         String key = new SecureRandom()
                 .ints(KEY_LENGTH, 0, KEY_LETTERS.length())

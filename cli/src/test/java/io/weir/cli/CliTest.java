@@ -325,7 +325,7 @@ class CliTest {
     @Test
     void everyCommandIsInTheLauncherAndTheManual() throws IOException {
         String launcher = Files.readString(Path.of("../weir"));
-        String manual = Files.readString(Path.of("../docs/cli.md"));
+        String manual = Files.readString(Path.of("../docs/reference/cli.md"));
         for (Command command : Cli.commands()) {
             assertThat(launcher.substring(launcher.indexOf("case $command")))
                     .containsPattern(" " + command.words().get(0) + "( \\||\\))");

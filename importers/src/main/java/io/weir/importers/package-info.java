@@ -1,4 +1,4 @@
-/** Converts configurations of other gateways, and OpenAPI descriptions, into those of Weir (docs/import.md). */
+/** Converts configurations of other gateways, and OpenAPI descriptions, into those of Weir (docs/reference/import.md). */
 @NullMarked
 package io.weir.importers;
 

@@ -19,7 +19,7 @@ import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.weir.policy.api.Filter;
 
-/** The rules of {@code docs/architecture.md} that the dependencies between modules do not express. */
+/** The rules of {@code docs/dev/architecture.md} that the dependencies between modules do not express. */
 @AnalyzeClasses(packages = "io.weir", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
     private static final String NODE = "io.weir.node.";

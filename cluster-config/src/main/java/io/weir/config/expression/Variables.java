@@ -7,7 +7,7 @@ import dev.cel.common.types.SimpleType;
 import java.util.List;
 import java.util.Map;
 
-/** The variables available to expressions, as listed in docs/policies/authorize.md. */
+/** The variables available to expressions, as listed in docs/reference/policies/authorize.md. */
 public final class Variables {
     public static final String METHOD = "request.method";
     public static final String HOST = "request.host";

@@ -2,6 +2,7 @@ package io.weir.config.formation;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -40,13 +41,17 @@ public final class ControlPlaneConfig {
                 "pekko.cluster.distributed-data.durable.lmdb.dir",
                 settings.dataDir().resolve("durable").toAbsolutePath().toString());
         own.put(TABLES, settings.dataDir().resolve("tables").toAbsolutePath().toString());
-        Config ofRole =
-                settings.role() == NodeSettings.Role.EDGE ? SettingLayers.resource("edge.conf") : ConfigFactory.empty();
-        Config ofStart = startsAsCore ? ConfigFactory.empty() : SettingLayers.resource("not-core.conf");
+        Config ofRole = settings.role() == NodeSettings.Role.EDGE ? resource("edge.conf") : ConfigFactory.empty();
+        Config ofStart = startsAsCore ? ConfigFactory.empty() : resource("not-core.conf");
         return ConfigFactory.load(ConfigFactory.parseMap(own, "weir settings")
                 .withFallback(settings.pekko())
                 .withFallback(ofRole)
                 .withFallback(ofStart)
-                .withFallback(SettingLayers.resource("pekko.conf")));
+                .withFallback(resource("pekko.conf")));
+    }
+
+    private static Config resource(String name) {
+        return ConfigFactory.parseResources(
+                ControlPlaneConfig.class, name, ConfigParseOptions.defaults().setAllowMissing(false));
     }
 }

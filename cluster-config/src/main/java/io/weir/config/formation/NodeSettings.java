@@ -1,13 +1,10 @@
 package io.weir.config.formation;
 
 import com.typesafe.config.Config;
-import io.weir.config.formation.NodeSettingsReader.AdminSettings;
-import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,7 +150,7 @@ public record NodeSettings(
 
         /** Whether it is reachable only from this machine. */
         public boolean isLoopback() {
-            return AdminSettings.isLoopback(address.host());
+            return AdminSettingsReader.isLoopback(address.host());
         }
     }
 
@@ -299,15 +296,7 @@ public record NodeSettings(
         /** Keeps serving, but rejects requests that rely on a credential, which may have been revoked. */
         REFUSE_CREDENTIALS,
         /** Shuts down. */
-        STOP;
-
-        static final String WORDS = "serve, refuse-credentials, stop";
-
-        static Optional<IsolationMode> of(String text) {
-            return Arrays.stream(values())
-                    .filter(each -> EnumNames.of(each).equals(text))
-                    .findFirst();
-        }
+        STOP
     }
 
     /** How other nodes are discovered. */

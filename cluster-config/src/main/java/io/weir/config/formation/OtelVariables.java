@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -69,22 +68,17 @@ final class OtelVariables {
                 && config.getValue(key).origin().description().startsWith(ORIGIN + "OTEL_");
     }
 
-    /**
-     * Removes the variables that the reader would reject, with a warning for each.
-     *
-     * @param complete adds the defaults
-     */
-    static Config tolerate(
-            Config said, UnaryOperator<Config> complete, Map<String, String> environment, List<String> warnings) {
+    /** Removes the variables that the reader would reject, with a warning for each. */
+    static Config tolerate(Config said, Map<String, String> environment, List<String> warnings) {
         Config config = said;
         for (String signal : SIGNALS) {
             config = withScheme(config, signal, environment);
         }
         for (int round = 0; round < VARIABLES_BY_KEY.size(); round++) {
             List<String> problems = new ArrayList<>();
-            SettingReader reader = new SettingReader(complete.apply(config), problems);
+            SettingReader reader = new SettingReader(config, NodeSettings.Profile.LOCAL, problems);
             boolean logs = text(config, LOG_OUTPUT).equalsIgnoreCase("otlp");
-            new OtlpSettingsReader(reader, problems).read("", logs, List.of());
+            new OtlpSettingsReader(reader).read("", logs, List.of());
             Config repaired = repair(config, problems, warnings);
             if (repaired.equals(config)) {
                 break;

@@ -1,7 +1,15 @@
 package io.weir.config.formation;
 
+import static io.weir.config.formation.SettingTypes.DURATION;
+import static io.weir.config.formation.SettingTypes.FLAG;
+import static io.weir.config.formation.SettingTypes.PEM;
+import static io.weir.config.formation.SettingTypes.ROUTE_SHARE;
+import static io.weir.config.formation.SettingTypes.TEXT;
+import static io.weir.config.formation.SettingTypes.words;
+
 import io.weir.config.formation.OtlpSettings.Destination;
 import io.weir.config.parse.Units;
+import io.weir.config.parse.ValueType;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -13,117 +21,222 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Reads {@code weir.otlp} and {@code weir.tracing}. {@link OtelVariables} has the variables of the same meaning. */
 final class OtlpSettingsReader {
+    static final Setting.Group SETTINGS = new Setting.Group("weir.");
     static final String OTLP = "weir.otlp.";
-    private static final String TRACING = "weir.tracing.";
+
     private static final String EXPORTER = "OTEL_EXPORTER_OTLP_";
+    private static final ValueType<String> PAIR =
+            ValueType.text("`NAME=VALUE`", TEXT, "NAME=VALUE,… with percent-encoded values");
+    private static final ValueType<String> URL = ValueType.text("URL", TEXT, TEXT.expected());
+    private static final ValueType<String> PROTOCOL = words("http/protobuf", "grpc");
+    private static final ValueType<Duration> POSITIVE = ValueType.text(
+            "duration from 1ms to below 24h", OtlpSettingsReader::positive, "a duration from 1ms to below 24h");
+
+    private static final Signal ALL = new Signal(
+            "",
+            SETTINGS.value("otlp.endpoint", URL)
+                    .otel(EXPORTER + "ENDPOINT")
+                    .about(
+                            "A collector, which turns on [traces and metrics](reference/opentelemetry.md). Over HTTP, `/v1/traces`,"
+                                    + " `/v1/metrics` or `/v1/logs` is added to it."),
+            SETTINGS.value("otlp.protocol", PROTOCOL)
+                    .byDefault("http/protobuf")
+                    .otel(EXPORTER + "PROTOCOL")
+                    .about("How the data is sent."),
+            SETTINGS.list("otlp.headers", PAIR)
+                    .otel(EXPORTER + "HEADERS")
+                    .about("Headers for each request to the collector. Their values are percent-encoded."));
+    private static final Setting<String> SERVICE_NAME = SETTINGS.value("otlp.service-name", TEXT)
+            .otherwise("`weir`")
+            .otel("OTEL_SERVICE_NAME")
+            .about("The attribute `service.name` of all data.");
+    private static final Setting<String> ATTRIBUTES = SETTINGS.list("otlp.resource-attributes", PAIR)
+            .otel("OTEL_RESOURCE_ATTRIBUTES")
+            .about(
+                    "More attributes of all data, besides `service.version` and `service.instance.id`, which is the node's name.");
+    private static final Setting<String> COMPRESSION = SETTINGS.value("otlp.compression", words("none", "gzip"))
+            .byDefault("none")
+            .otel(EXPORTER + "COMPRESSION")
+            .about("How requests to the collector are compressed.");
+    private static final Setting<Duration> TIMEOUT = SETTINGS.value("otlp.timeout", POSITIVE)
+            .byDefault("10s")
+            .otel(EXPORTER + "TIMEOUT")
+            .about("The time for one batch, with its retries.");
+    private static final Setting<Path> TRUST = SETTINGS.value("otlp.tls.trust", PEM)
+            .otherwise("the system's authorities")
+            .otel(EXPORTER + "CERTIFICATE")
+            .about("The authorities that sign the collector's certificate. The PEM files are read at the start.");
+    private static final Setting<Path> CERTIFICATE = SETTINGS.value("otlp.tls.certificate", PEM)
+            .otel(EXPORTER + "CLIENT_CERTIFICATE")
+            .about("A certificate that the node shows to the collector.");
+    private static final Setting<Path> KEY = SETTINGS.value("otlp.tls.key", PEM)
+            .otherwise("required with a certificate")
+            .otel(EXPORTER + "CLIENT_KEY")
+            .about("The private key of that certificate, in PKCS #8.");
+    private static final Setting<Integer> QUEUE = SETTINGS.value("otlp.queue", ValueType.integer(1, 1_000_000))
+            .byDefault("4096")
+            .otel("OTEL_BSP_MAX_QUEUE_SIZE")
+            .about("The number of traces, and of log lines, that may wait.");
+    private static final Setting<Duration> DELAY = SETTINGS.value("otlp.delay", POSITIVE)
+            .byDefault("1s")
+            .otel("OTEL_BSP_SCHEDULE_DELAY")
+            .about("The longest wait for a batch of 512 to fill.");
+
+    private static final Setting<String> TRACES_EXPORTER = SETTINGS.value("otlp.traces.exporter", words("otlp", "none"))
+            .otherwise("`otlp` if there is an endpoint")
+            .otel("OTEL_TRACES_EXPORTER")
+            .about(
+                    "`none` turns traces off. Without an endpoint, `otlp` sends them to `localhost`, at port 4318 or for gRPC 4317.");
+    private static final Signal TRACES = Signal.declare("traces");
+    private static final Setting<String> METRICS_EXPORTER = SETTINGS.value(
+                    "otlp.metrics.exporter", words("otlp", "none", "prometheus"))
+            .otherwise("`otlp` if there is an endpoint")
+            .otel("OTEL_METRICS_EXPORTER")
+            .about("The same for metrics. `prometheus` turns their export off too.");
+    private static final Setting<Duration> INTERVAL = SETTINGS.value("otlp.metrics.interval", POSITIVE)
+            .byDefault("60s")
+            .otel("OTEL_METRIC_EXPORT_INTERVAL")
+            .about("The time between two exports of the metrics.");
+    private static final Signal METRICS = Signal.declare("metrics");
+    private static final Signal LOGS = Signal.declare("logs");
+
+    private static final Setting<String> SAMPLER = SETTINGS.value(
+                    "tracing.sampler",
+                    words(
+                            "parentbased_traceidratio",
+                            "parentbased_always_on",
+                            "parentbased_always_off",
+                            "traceidratio",
+                            "always_on",
+                            "always_off"))
+            .byDefault("parentbased_traceidratio")
+            .otel("OTEL_TRACES_SAMPLER")
+            .about(
+                    "Which requests are traced: a share of them, all, or none. With `parentbased_`, a peer in the listener's"
+                            + " [`trusted`](reference/listeners.md) decides for its requests.");
+    private static final Setting<Double> SAMPLE = SETTINGS.value(
+                    "tracing.sample",
+                    ValueType.text(
+                            "0 to 1, or 0% to 100%", OtlpSettingsReader::ratio, "0 to 1, or a percentage such as 1%"))
+            .byDefault("100%")
+            .otel("OTEL_TRACES_SAMPLER_ARG")
+            .about(
+                    "The share for `traceidratio`. Requests are chosen at random, because a client can choose its trace id.");
+    private static final Setting<Map.Entry<String, Double>> SAMPLE_ROUTES = SETTINGS.list(
+                    "tracing.sample-routes", ROUTE_SHARE)
+            .about("Other shares for some routes, such as `[\"health=0%\"]`.");
+    private static final Setting<Boolean> ERRORS = SETTINGS.value("tracing.errors", FLAG)
+            .byDefault("true")
+            .about(
+                    "Also exports the requests that have a status from 500, a gRPC server error, a failed attempt or an aborted response.");
+    private static final Setting<Duration> SLOWER_THAN = SETTINGS.value("tracing.slower-than", DURATION)
+            .byDefault("1s")
+            .about("Also exports the requests that took longer. With 0s, the time does not matter. A WebSocket or a"
+                    + " [stream](reference/usage.md#latency) counts until its response head.");
+
     static final Map<String, String> VARIABLES_BY_KEY = variables();
 
-    static final List<String> KEYS = Stream.concat(
-                    VARIABLES_BY_KEY.keySet().stream(),
-                    Stream.of(TRACING + "errors", TRACING + "slower-than", TRACING + "sample-routes"))
-            .toList();
+    /** The settings that traces, metrics and logs may each have for themselves. */
+    private record Signal(String name, Setting<String> endpoint, Setting<String> protocol, Setting<String> headers) {
+        static Signal declare(String name) {
+            String prefix = "otlp." + name + ".";
+            String variable = EXPORTER + name.toUpperCase(Locale.ROOT);
+            return new Signal(
+                    name,
+                    SETTINGS.value(prefix + "endpoint", URL)
+                            .otherwise("`weir.otlp.endpoint`")
+                            .otel(variable + "_ENDPOINT")
+                            .about("The endpoint for " + name + ". No path is added to it."),
+                    SETTINGS.value(prefix + "protocol", PROTOCOL)
+                            .otherwise("`weir.otlp.protocol`")
+                            .otel(variable + "_PROTOCOL")
+                            .about("The protocol for " + name + "."),
+                    SETTINGS.list(prefix + "headers", PAIR)
+                            .otherwise("`weir.otlp.headers`")
+                            .otel(variable + "_HEADERS")
+                            .about("The headers for " + name + "."));
+        }
+    }
 
     private final SettingReader reader;
-    private final List<String> problems;
 
-    OtlpSettingsReader(SettingReader reader, List<String> problems) {
+    OtlpSettingsReader(SettingReader reader) {
         this.reader = reader;
-        this.problems = problems;
     }
 
     private static Map<String, String> variables() {
         Map<String, String> all = new TreeMap<>();
-        for (String signal : List.of("", "traces.", "metrics.", "logs.")) {
-            for (String name : List.of("endpoint", "protocol", "headers")) {
-                all.put(
-                        OTLP + signal + name,
-                        EXPORTER + (signal + name).replace('.', '_').toUpperCase(Locale.ROOT));
+        for (Setting<?> setting : SETTINGS.all()) {
+            if (!setting.otelVariable().isEmpty()) {
+                all.put(setting.key(), setting.otelVariable());
             }
         }
-        all.put(OTLP + "timeout", EXPORTER + "TIMEOUT");
-        all.put(OTLP + "compression", EXPORTER + "COMPRESSION");
-        all.put(OTLP + "tls.trust", EXPORTER + "CERTIFICATE");
-        all.put(OTLP + "tls.certificate", EXPORTER + "CLIENT_CERTIFICATE");
-        all.put(OTLP + "tls.key", EXPORTER + "CLIENT_KEY");
-        all.put(OTLP + "traces.exporter", "OTEL_TRACES_EXPORTER");
-        all.put(OTLP + "metrics.exporter", "OTEL_METRICS_EXPORTER");
-        all.put(OTLP + "metrics.interval", "OTEL_METRIC_EXPORT_INTERVAL");
-        all.put(OTLP + "service-name", "OTEL_SERVICE_NAME");
-        all.put(OTLP + "resource-attributes", "OTEL_RESOURCE_ATTRIBUTES");
-        all.put(OTLP + "queue", "OTEL_BSP_MAX_QUEUE_SIZE");
-        all.put(OTLP + "delay", "OTEL_BSP_SCHEDULE_DELAY");
-        all.put(TRACING + "sampler", "OTEL_TRACES_SAMPLER");
-        all.put(TRACING + "sample", "OTEL_TRACES_SAMPLER_ARG");
         return all;
     }
 
     /** Values are checked only if they are used, since the environment may be meant for other programs. */
     OtlpSettings read(String node, boolean logs, List<String> warnings) {
-        boolean traces = isOn("traces");
-        boolean metrics = isOn("metrics");
+        boolean traces = isOn(TRACES, TRACES_EXPORTER);
+        boolean metrics = isOn(METRICS, METRICS_EXPORTER);
         if (!traces && !metrics && !logs) {
             return OtlpSettings.off(warnings);
         }
         Map<String, String> resource = new TreeMap<>(Map.of("service.name", "weir", "service.instance.id", node));
-        resource.putAll(pairs(OTLP + "resource-attributes"));
-        text(OTLP + "service-name").ifPresent(name -> resource.put("service.name", name));
+        resource.putAll(pairs(ATTRIBUTES));
+        reader.find(SERVICE_NAME).ifPresent(name -> resource.put("service.name", name));
         return new OtlpSettings(
-                destination("traces", traces),
-                destination("metrics", metrics),
-                destination("logs", logs),
+                destination(TRACES, traces),
+                destination(METRICS, metrics),
+                destination(LOGS, logs),
                 resource,
                 traces ? sampling() : OtlpSettings.OFF.sampling(),
-                reader.integer(OTLP + "queue", 1, 1_000_000),
-                positive("delay"),
-                positive("metrics.interval"),
+                reader.get(QUEUE),
+                reader.get(DELAY),
+                reader.get(INTERVAL),
                 warnings);
     }
 
-    private boolean isOn(String signal) {
-        String key = OTLP + signal + ".exporter";
-        if (!reader.has(mostSpecific(signal, "endpoint"))) {
-            return text(key).filter("otlp"::equalsIgnoreCase).isPresent();
+    private boolean isOn(Signal signal, Setting<String> exporter) {
+        if (!reader.isSet(mostSpecific(signal.endpoint, ALL.endpoint))) {
+            return reader.find(exporter, TEXT).orElse("").equalsIgnoreCase("otlp");
         }
-        return (signal.equals("metrics") ? word(key, "otlp", "none", "prometheus") : word(key, "otlp", "none"))
-                .equals("otlp");
+        return reader.find(exporter).orElse("otlp").equals("otlp");
     }
 
-    private String mostSpecific(String signal, String name) {
-        String own = OTLP + signal + "." + name;
-        return reader.has(own) ? own : OTLP + name;
+    private Setting<String> mostSpecific(Setting<String> own, Setting<String> common) {
+        return reader.isSet(own) ? own : common;
     }
 
-    private Optional<Destination> destination(String signal, boolean on) {
+    private Optional<Destination> destination(Signal signal, boolean on) {
         if (!on) {
             return Optional.empty();
         }
-        boolean grpc =
-                word(mostSpecific(signal, "protocol"), "http/protobuf", "grpc").equals("grpc");
-        String endpointKey = mostSpecific(signal, "endpoint");
-        String endpoint = text(endpointKey).orElse(grpc ? "http://localhost:4317" : "http://localhost:4318");
-        boolean isBase = !grpc && endpointKey.equals(OTLP + "endpoint");
-        Optional<URI> url = url(isBase ? endpoint.replaceFirst("/$", "") + "/v1/" + signal : endpoint);
+        boolean grpc = reader.find(signal.protocol)
+                .orElseGet(() -> reader.get(ALL.protocol))
+                .equals("grpc");
+        Setting<String> named = mostSpecific(signal.endpoint, ALL.endpoint);
+        String endpoint = reader.find(named).orElse(grpc ? "http://localhost:4317" : "http://localhost:4318");
+        boolean isBase = !grpc && !reader.isSet(signal.endpoint);
+        Optional<URI> url = url(isBase ? endpoint.replaceFirst("/$", "") + "/v1/" + signal.name : endpoint);
         if (url.isEmpty()) {
-            malformed(endpointKey, "an http or https URL without user or query, such as http://collector:4318");
+            malformed(named, "an http or https URL without user or query, such as http://collector:4318");
         }
-        Map<String, String> headers = headers(mostSpecific(signal, "headers"));
-        Optional<Path> certificate = file("certificate");
-        Optional<Path> key = file("key");
+        Map<String, String> headers = headers(mostSpecific(signal.headers, ALL.headers));
+        Optional<Path> certificate = reader.find(CERTIFICATE);
+        Optional<Path> key = reader.find(KEY);
         if (certificate.isPresent() != key.isPresent()) {
-            problems.add(OTLP + "tls." + (key.isEmpty() ? "key" : "certificate")
-                    + ": is missing (expected both certificate and key)");
+            reader.problem(key.isEmpty() ? KEY : CERTIFICATE, "is missing (expected both certificate and key)");
         }
         return url.map(valid -> new Destination(
                 valid,
                 grpc,
                 headers,
-                word(OTLP + "compression", "none", "gzip"),
-                positive("timeout"),
-                file("trust"),
+                reader.get(COMPRESSION),
+                reader.get(TIMEOUT),
+                reader.find(TRUST),
                 certificate,
                 key));
     }
@@ -138,25 +251,24 @@ final class OtlpSettingsReader {
         }
     }
 
-    private Map<String, String> headers(String key) {
-        Map<String, String> headers = pairs(key);
+    private Map<String, String> headers(Setting<String> setting) {
+        Map<String, String> headers = pairs(setting);
         headers.forEach((name, value) -> {
             if (!name.matches("[\\w.-]+") || !value.matches("[ -~]*")) {
-                malformed(key, "header names, and values in printable ASCII");
+                malformed(setting, "header names, and values in printable ASCII");
             }
         });
         return headers;
     }
 
-    private Map<String, String> pairs(String key) {
-        String expected = "NAME=VALUE,… with percent-encoded values";
+    private Map<String, String> pairs(Setting<String> setting) {
         Map<String, String> pairs = new TreeMap<>();
-        for (String pair : reader.list(key, Optional::of, expected)) {
+        for (String pair : reader.list(setting)) {
             String[] parts = pair.split("=", 2);
             if (parts.length < 2
                     || parts[0].isBlank()
                     || parts[1].replaceAll("%\\p{XDigit}{2}", "").contains("%")) {
-                malformed(key, expected);
+                malformed(setting, PAIR.expected());
             } else {
                 pairs.put(
                         parts[0].strip(),
@@ -167,59 +279,28 @@ final class OtlpSettingsReader {
     }
 
     /** Does not quote the value, which may contain a credential. */
-    private void malformed(String key, String expected) {
-        problems.add(key + " (" + VARIABLES_BY_KEY.get(key) + "): is malformed (expected " + expected + ")");
+    private void malformed(Setting<?> setting, String expected) {
+        reader.problem(setting.key() + " (" + setting.otelVariable() + ")", "is malformed (expected " + expected + ")");
     }
 
     private OtlpSettings.Sampling sampling() {
-        String sampler = word(
-                TRACING + "sampler",
-                "parentbased_traceidratio",
-                "parentbased_always_on",
-                "parentbased_always_off",
-                "traceidratio",
-                "always_on",
-                "always_off");
-        double ratio = sampler.endsWith("ratio")
-                ? reader.required(
-                        TRACING + "sample", OtlpSettingsReader::ratio, "0 to 1, or a percentage such as 1%", 1.0)
-                : sampler.endsWith("on") ? 1 : 0;
+        String sampler = reader.get(SAMPLER);
+        double ratio = sampler.endsWith("ratio") ? reader.get(SAMPLE) : sampler.endsWith("on") ? 1 : 0;
         return new OtlpSettings.Sampling(
                 sampler.startsWith("parentbased"),
                 ratio,
-                NodeSettingsReader.sharesByRoute(reader, TRACING + "sample-routes"),
-                reader.flag(TRACING + "errors"),
-                reader.duration(TRACING + "slower-than"));
+                reader.map(SAMPLE_ROUTES),
+                reader.get(ERRORS),
+                reader.get(SLOWER_THAN));
     }
 
     private static Optional<Double> ratio(String text) {
         return text.matches("\\d*\\.?\\d+([eE]-\\d+)?")
                 ? Optional.of(Double.parseDouble(text)).filter(ratio -> ratio <= 1)
-                : NodeSettingsReader.share(text);
+                : SettingTypes.share(text);
     }
 
-    /** The first word is the default. */
-    private String word(String key, String... words) {
-        return reader.value(
-                        key,
-                        text -> Stream.of(words).filter(text::equalsIgnoreCase).findFirst(),
-                        String.join(", ", words))
-                .orElse(words[0]);
-    }
-
-    private Optional<String> text(String key) {
-        return reader.value(key, Optional::of, "a text");
-    }
-
-    private Optional<Path> file(String name) {
-        return reader.value(OTLP + "tls." + name, NodeSettingsReader::path, "a PEM file");
-    }
-
-    private Duration positive(String name) {
-        return reader.required(
-                OTLP + name,
-                text -> Units.duration(text).filter(time -> time.toMillis() > 0 && time.toHours() < 24),
-                "a duration from 1ms to below 24h",
-                Duration.ZERO);
+    private static Optional<Duration> positive(String text) {
+        return Units.duration(text).filter(time -> time.toMillis() > 0 && time.toHours() < 24);
     }
 }

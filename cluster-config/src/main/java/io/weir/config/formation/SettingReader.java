@@ -3,16 +3,15 @@ package io.weir.config.formation;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.parse.ServerUrls;
-import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueParsers;
-import java.time.Duration;
+import io.weir.config.parse.ValueType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Reads individual settings. Records each problem with its file and line, and continues with a placeholder. */
@@ -20,45 +19,69 @@ final class SettingReader {
     private static final Pattern ITEM = Pattern.compile("([\"'])(.*?)\\1|[^,\\s][^,]*");
 
     private final Config config;
+    private final Profile profile;
     private final List<String> problems;
 
-    SettingReader(Config config, List<String> problems) {
+    /** @param config what the operator has set */
+    SettingReader(Config config, Profile profile, List<String> problems) {
         this.config = config;
+        this.profile = profile;
         this.problems = problems;
     }
 
-    boolean has(String key) {
-        return config.hasPath(key);
+    boolean isSet(Setting<?> setting) {
+        return config.hasPath(setting.key());
     }
 
-    /** The setting, if present and accepted by {@code parse}. */
-    <T> Optional<T> value(String key, Function<String, Optional<T>> parse, String expected) {
+    /** The value that the operator has set, if it is valid. */
+    <T> Optional<T> find(Setting<T> setting) {
+        return find(setting, setting.type());
+    }
+
+    /** @param type instead of the declared one */
+    <T> Optional<T> find(Setting<T> setting, ValueType<T> type) {
+        String key = setting.key();
         if (!config.hasPath(key)) {
             return Optional.empty();
         }
         ConfigValue value = config.getValue(key);
         boolean word = value.valueType() != ConfigValueType.OBJECT && value.valueType() != ConfigValueType.LIST;
-        Optional<T> parsed =
-                word ? parse.apply(String.valueOf(value.unwrapped()).strip()) : Optional.empty();
+        Optional<T> parsed = word ? type.apply(String.valueOf(value.unwrapped()).strip()) : Optional.empty();
         if (parsed.isEmpty()) {
-            problem(value, key, "is " + (word ? "\"" + value.unwrapped() + "\"" : "not a single value"), expected);
+            invalid(value, key, "is " + (word ? "\"" + value.unwrapped() + "\"" : "not a single value"), type);
         }
         return parsed;
     }
 
-    <T> T required(String key, Function<String, Optional<T>> parse, String expected, T standIn) {
-        if (!config.hasPath(key)) {
-            problems.add(key + ": is missing (expected " + expected + ")");
+    /** A setting with a default, which also stands in for an invalid value. */
+    <T> T get(Setting<T> setting) {
+        return get(setting, setting.type());
+    }
+
+    /** @param type instead of the declared one */
+    <T> T get(Setting<T> setting, ValueType<T> type) {
+        return find(setting, type)
+                .or(() -> setting.defaultIn(profile).flatMap(type))
+                .orElseThrow(() -> new IllegalStateException(setting.key() + " has no valid default"));
+    }
+
+    /** A setting that has a default in some profiles only. */
+    <T> T required(Setting<T> setting, T standIn) {
+        if (setting.defaultIn(profile).isPresent()) {
+            return get(setting);
         }
-        return value(key, parse, expected).orElse(standIn);
+        if (!isSet(setting)) {
+            problem(setting, "is missing (expected " + setting.type().expected() + ")");
+        }
+        return find(setting).orElse(standIn);
     }
 
     /** A list or a comma-separated string. */
-    <T> List<T> list(String key, Function<String, Optional<T>> parse, String expected) {
-        if (!config.hasPath(key)) {
+    <T> List<T> list(Setting<T> setting) {
+        if (!isSet(setting)) {
             return List.of();
         }
-        ConfigValue value = config.getValue(key);
+        ConfigValue value = config.getValue(setting.key());
         List<String> words = new ArrayList<>();
         if (value.unwrapped() instanceof List<?> items) {
             items.forEach(item -> words.add(String.valueOf(item)));
@@ -68,14 +91,23 @@ final class SettingReader {
         List<T> parsed = new ArrayList<>();
         for (String word : words) {
             if (!word.isBlank()) {
-                Optional<T> item = parse.apply(word.strip());
+                Optional<T> item = setting.type().apply(word.strip());
                 item.ifPresent(parsed::add);
                 if (item.isEmpty()) {
-                    problem(value, key, "has \"" + word.strip() + "\"", expected);
+                    invalid(value, setting.key(), "has \"" + word.strip() + "\"", setting.type());
                 }
             }
         }
         return parsed;
+    }
+
+    /** Of several items with one name, the last one wins. */
+    <V> Map<String, V> map(Setting<Map.Entry<String, V>> setting) {
+        Map<String, V> all = new HashMap<>();
+        for (Map.Entry<String, V> item : list(setting)) {
+            all.put(item.getKey(), item.getValue());
+        }
+        return all;
     }
 
     /** Splits {@code a, b}, {@code [a, b]} and {@code ["a", "b"]}. The brackets of {@code [::1]:7400} stay. */
@@ -91,67 +123,19 @@ final class SettingReader {
                 .toList();
     }
 
-    int integer(String key, int from, int to) {
-        String expected = "a whole number from " + from + " to " + to;
-        return required(
-                key,
-                text -> {
-                    try {
-                        int number = Integer.parseInt(text);
-                        return number >= from && number <= to ? Optional.of(number) : Optional.empty();
-                    } catch (NumberFormatException e) {
-                        return Optional.<Integer>empty();
-                    }
-                },
-                expected,
-                from);
+    /** Names where the setting was set, if it was. */
+    void problem(Setting<?> setting, String message) {
+        String origin = isSet(setting) ? config.getValue(setting.key()).origin().description() + ": " : "";
+        problem(origin + setting.key(), message);
     }
 
-    boolean flag(String key) {
-        return required(
-                key,
-                text -> switch (text.toLowerCase(Locale.ROOT)) {
-                    case "true", "on" -> Optional.of(true);
-                    case "false", "off" -> Optional.of(false);
-                    default -> Optional.<Boolean>empty();
-                },
-                "true or false",
-                false);
+    void problem(String place, String message) {
+        problems.add(place + ": " + message);
     }
 
-    Duration duration(String key) {
-        return required(key, Units::duration, "a duration with its unit, e.g. 10s", Duration.ZERO);
-    }
-
-    long bytes(String key) {
-        return required(
-                key,
-                text -> {
-                    OptionalLong size = Units.size(text);
-                    boolean good = size.isPresent() && size.getAsLong() >= 1024;
-                    return good ? Optional.of(size.getAsLong()) : Optional.<Long>empty();
-                },
-                "a size with its unit from 1KiB, e.g. 100MiB",
-                1024L);
-    }
-
-    <E extends Enum<E>> E constant(String key, E[] constants) {
-        List<String> words = new ArrayList<>();
-        for (E constant : constants) {
-            words.add(constant.name().toLowerCase(Locale.ROOT));
-        }
-        return required(
-                key,
-                text -> {
-                    int index = words.indexOf(text.toLowerCase(Locale.ROOT));
-                    return index < 0 ? Optional.<E>empty() : Optional.of(constants[index]);
-                },
-                String.join(", ", words),
-                constants[0]);
-    }
-
-    private void problem(ConfigValue value, String key, String message, String expected) {
-        problems.add(value.origin().description() + ": " + key + ": " + ServerUrls.redactUserInfo(message)
-                + " (expected " + expected + ")");
+    private void invalid(ConfigValue value, String key, String message, ValueType<?> type) {
+        problem(
+                value.origin().description() + ": " + key,
+                ServerUrls.redactUserInfo(message) + " (expected " + type.expected() + ")");
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Node settings and profiles (HOCON): read once at start.
+ * Node settings (HOCON): read once at start.
  */
 @NullMarked
 package io.weir.config.formation;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A limit on the requests in flight over all nodes ({@code docs/concurrency.md}).
+ * A limit on the requests in flight over all nodes ({@code docs/reference/concurrency.md}).
  *
  * @param max a number, or {@link #ADAPTIVE}
  * @param queue how many requests may wait, or {@link #AUTOMATIC_QUEUE}

@@ -121,7 +121,7 @@ public interface Policy {
     }
 
     /**
-     * A token bucket, a quota or both for each key, exact across the cluster ({@code docs/limits.md}).
+     * A token bucket, a quota or both for each key, exact across the cluster ({@code docs/reference/limits.md}).
      *
      * @param keys the parts of the key, at least one
      * @param plans overrides by consumer plan

@@ -35,22 +35,33 @@ final class AdaptationReader {
     static Adaptation read(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         int before = mistakes.count();
-        String from = fields.required("from", ValueParsers::name, "the name of another version of this api", "");
-        int max = (int) fields.size("max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
+        String from = fields.about("The version to which requests are translated. That version"
+                        + " may be an adaptation too, up to eight in a chain.")
+                .required("from", ValueTypes.NAME.expecting("the name of another version of this api"), "");
+        int max = (int) fields.about("The largest JSON body that is adapted. A larger request"
+                        + " gets 413, and a larger response becomes a 502.")
+                .size("max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
         boolean file = fields.tree("examples") instanceof SyntaxNode.Scalar;
-        List<AdaptationRule> request = rules(fields, "request", Side.REQUEST);
+        List<AdaptationRule> request = rules(
+                fields.about("The [rules](reference/api-versions.md#rules) that turn a request of"
+                        + " this version into one of the other version. There may be 200."),
+                "request",
+                Side.REQUEST);
         List<MappingReader> places = new ArrayList<>();
         Adaptation adaptation = new Adaptation(
                 from,
                 max,
                 request,
-                rules(fields, "response", Side.RESPONSE),
-                rules(fields, "errors", Side.RESPONSE),
+                rules(fields.about("The rules for responses with a status below 400."), "response", Side.RESPONSE),
+                rules(fields.about("The rules for responses with a status of 400 or more."), "errors", Side.RESPONSE),
                 file
                         ? List.of()
-                        : fields.items("examples", EXAMPLES, (item, at) -> example(fields.reading(), item, at, places)),
+                        : fields.about(
+                                        "Up to 100 [examples](reference/api-versions.md#examples) that the rules must pass, or"
+                                                + " a file with such a list. A configuration whose examples fail is rejected.")
+                                .items("examples", EXAMPLES, (item, at) -> example(fields.reading(), item, at, places)),
                 file
-                        ? fields.value("examples", ValueParsers::fileReference, "file:PATH, or a list of examples")
+                        ? fields.value("examples", ValueTypes.FILE.expecting("file:PATH, or a list of examples"))
                         : Optional.empty());
         if (places.size() > MAX_EXAMPLES) {
             fields.mistake("examples", "has " + places.size() + " examples", "at most " + MAX_EXAMPLES);
@@ -90,14 +101,22 @@ final class AdaptationReader {
         if (request && fields.has("status")) {
             fields.mistake("status", "does not apply to requests", "status only with response");
         }
-        String method = fields.value("method", ValueParsers::method, ValueParsers.METHOD)
-                .orElse(request ? POST : GET);
-        String path =
-                fields.value("path", PathPattern::literal, PathPattern.LITERAL).orElse(ROOT);
-        int status = fields.integer("status", 200, 200, 599);
-        String body = json(fields, request ? "request" : "response");
-        Adaptation.Example example =
-                new Adaptation.Example(method, path, request ? 0 : status, body, json(fields, "becomes"));
+        String method = fields.about("The method of the example's request.", "`POST` with `request`, otherwise `GET`")
+                .valueOr("method", ValueTypes.METHOD, request ? POST : GET);
+        String path = fields.about("The path of the example's request, after the version.")
+                .valueOr("path", ValueTypes.PATH, ROOT);
+        int status = fields.about("The status of the example's response.").integer("status", 200, 200, 599);
+        String body = request
+                ? json(
+                        fields.about("A request body of this version. An example has either `request` or `response`."),
+                        "request")
+                : json(fields.about("A response body of the other version."), "response");
+        Adaptation.Example example = new Adaptation.Example(
+                method,
+                path,
+                request ? 0 : status,
+                body,
+                json(fields.about("The body that the rules must produce."), "becomes"));
         fields.end();
         return example;
     }

@@ -5,7 +5,6 @@ import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.Form;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.AdaptationRule.Word;
-import io.weir.config.model.EnumNames;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one adaptation rule: a mapping with one keyword. */
 final class AdaptationRuleReader {
     static final String EXPECTED = "a mapping with one operation, e.g. { rename: { from: /a, to: /b } }";
-    static final String FORM = "text, number or boolean";
+    private static final ValueType<Form> FORM = ValueType.oneOf(new Form[] {Form.TEXT, Form.NUMBER, Form.BOOLEAN});
     private static final String WORDS =
             "one of rename, move, copy, default, set, compute, drop, convert, map, path (requests), status (responses)";
     private static final String WHEN = "a mapping such as { methods: [POST], path: \"/{id}\" }";
@@ -67,16 +66,35 @@ final class AdaptationRuleReader {
 
     private Optional<AdaptationRule> rule() {
         List<Optional<AdaptationRule>> all = List.of(
-                in("rename").map(move -> move(move, Word.RENAME)),
-                in("move").map(move -> move(move, Word.MOVE)),
-                in("copy").map(move -> move(move, Word.COPY)),
-                in("default").map(of -> new AdaptationRule.Default(at(of), value(of, "value"))),
-                in("set").map(of -> new AdaptationRule.SetValue(at(of), value(of, "value"))),
-                in("compute").map(this::compute),
+                in(
+                                "rename",
+                                "Renames a member, a header or a parameter. A rule has exactly one"
+                                        + " operation, and does nothing if there is no value at its place.")
+                        .map(move -> move(move, Word.RENAME)),
+                in(
+                                "move",
+                                "Moves a value to another place, also between the body, the query, the"
+                                        + " headers and the path. `{ from: \"\", to: /data }` wraps the body.")
+                        .map(move -> move(move, Word.MOVE)),
+                in("copy", "Copies a value to another place, and keeps the original.")
+                        .map(move -> move(move, Word.COPY)),
+                in("default", "Sets a value that is missing.")
+                        .map(of -> new AdaptationRule.Default(
+                                at(of),
+                                value(
+                                        of.about(
+                                                "The value that is set if the place has none. A `null` counts as a value."),
+                                        "value"))),
+                in("set", "Sets a value.")
+                        .map(of -> new AdaptationRule.SetValue(
+                                at(of), value(of.about("The value that is set."), "value"))),
+                in("compute", "Sets a text that is made of other values.").map(this::compute),
                 drop(),
-                in("convert").map(this::convert),
-                in("map").map(this::map),
-                in("path").map(this::path),
+                in("convert", "Converts a value to a text, a number or a boolean.")
+                        .map(this::convert),
+                in("map", "Replaces values by a table.").map(this::map),
+                in("path", "Changes the path of a request after its version. The first rule that matches is used.")
+                        .map(this::path),
                 status());
         List<AdaptationRule> found = all.stream().flatMap(Optional::stream).toList();
         long words = List.of(
@@ -93,10 +111,22 @@ final class AdaptationRuleReader {
     }
 
     private AdaptationRule.When when() {
-        return fields.child("when", WHEN)
+        return fields.about("Limits the rule beside it to some requests. In a rule"
+                        + " for responses, it refers to the request.")
+                .child("when", WHEN)
                 .map(when -> {
-                    List<String> methods = when.oneOrMore("methods", ValueParsers.METHOD, ValueParsers::method);
-                    Optional<String> path = when.value("path", AdaptationRuleReader::pattern, PathPattern.EXPECTED);
+                    List<String> methods = when.about(
+                                    "The rule applies only to requests with one of"
+                                            + " these methods. `GET` includes `HEAD`.",
+                                    "every method")
+                            .oneOrMore("methods", ValueTypes.METHOD);
+                    Optional<String> path = when.about(
+                                    "The rule applies only to requests with this path after the"
+                                            + " version, such as `/{id}/lines` or `/lines/**`.",
+                                    "every path")
+                            .value(
+                                    "path",
+                                    ValueTypes.PATH.parsedBy(AdaptationRuleReader::pattern, PathPattern.EXPECTED));
                     if (when.isEmpty() || when.isEmptyList("methods")) {
                         fields.mistake("when", "has no condition", WHEN);
                     }
@@ -106,14 +136,18 @@ final class AdaptationRuleReader {
                 .orElse(AdaptationRule.When.ALWAYS);
     }
 
-    private Optional<MappingReader> in(String word) {
-        return fields.child(word, "a mapping");
+    private Optional<MappingReader> in(String word, String meaning) {
+        return fields.about(meaning).child(word, "a mapping");
     }
 
     private AdaptationRule move(MappingReader of, Word word) {
-        ValuePlace from = place(of, "from");
-        ValuePlace to = place(of, "to");
-        Form as = of.value("as", AdaptationRuleReader::form, FORM).orElse(Form.AS_IS);
+        ValuePlace from = place(
+                of.about("Where the value is: a JSON Pointer, `header:NAME`, and"
+                        + " in requests also `query:NAME` or `path:NAME`."),
+                "from");
+        ValuePlace to = place(of.about("Where the value goes, written like `from`."), "to");
+        Form as = of.about("Converts the value on the way.", "the value keeps its type")
+                .valueOr("as", FORM, Form.AS_IS);
         if (from.equals(to)) {
             of.mistake("to", "is the same as the source", "another location");
         } else if (from.inBody() && to.inBody()) {
@@ -146,7 +180,9 @@ final class AdaptationRuleReader {
     private AdaptationRule compute(MappingReader of) {
         ValuePlace at = at(of);
         String expected = "text with locations in braces, e.g. \"{/first} {/last}\"";
-        String template = of.required("value", ValueParsers::any, expected, "");
+        String template = of.about("A text with other values in braces, such as `\"{/first} {/last}"
+                        + " {header:X-Unit}\"`. Nothing is set if one of them is missing.")
+                .required("value", ValueTypes.TEXT.expecting(expected), "");
         if (!RulePlaces.isTemplate(template)) {
             of.mistake("value", "is not a template", expected);
         }
@@ -168,8 +204,14 @@ final class AdaptationRuleReader {
             return Optional.empty();
         }
         String expected = side == Side.REQUEST ? PLACE : RESPONSE_PLACE;
-        List<ValuePlace> places = fields.oneOrMore("drop", expected, text -> ValuePlace.of(text)
-                .filter(place -> !place.name().isEmpty()));
+        List<ValuePlace> places = fields.about("Removes the values at these places.")
+                .oneOrMore(
+                        "drop",
+                        ValueType.text(
+                                "place",
+                                text -> ValuePlace.of(text)
+                                        .filter(place -> !place.name().isEmpty()),
+                                expected));
         places.forEach(place -> check(fields, "drop", place));
         if (fields.isEmptyList("drop")) {
             fields.mistake("drop", "is empty", "at least one location");
@@ -179,7 +221,7 @@ final class AdaptationRuleReader {
 
     private AdaptationRule convert(MappingReader of) {
         ValuePlace at = at(of);
-        Form to = of.required("to", AdaptationRuleReader::form, FORM, Form.TEXT);
+        Form to = of.about("The type that the value gets.").required("to", FORM, Form.TEXT);
         of.end();
         return new AdaptationRule.Convert(at, to);
     }
@@ -188,7 +230,8 @@ final class AdaptationRuleReader {
         ValuePlace at = at(of);
         Map<String, String> values = new LinkedHashMap<>();
         String expected = "a mapping such as { open: OPEN, closed: CLOSED }";
-        SyntaxNode tree = of.tree("values");
+        SyntaxNode tree = of.about("The new values by the old ones, as in `{ open: OPEN, \"2\": two }`.")
+                .tree("values");
         if (tree instanceof SyntaxNode.Mapping mapping && !mapping.entries().isEmpty()) {
             ConfigPath path = of.place("values").path();
             mapping.entries().forEach((text, entry) -> values.put(text, json(entry.value(), path.field(text))));
@@ -197,14 +240,20 @@ final class AdaptationRuleReader {
         } else {
             of.mistake("values", "is not a table", expected);
         }
-        Optional<String> otherwise = of.has("default") ? Optional.of(value(of, "default")) : Optional.empty();
+        Optional<String> otherwise = of.has("default")
+                ? Optional.of(
+                        value(of.about("The value for all others. Without it, they stay as they are."), "default"))
+                : Optional.empty();
         of.end();
         return new AdaptationRule.MapValues(at, values, otherwise);
     }
 
     private AdaptationRule path(MappingReader of) {
-        String from = of.required("from", AdaptationRuleReader::pattern, PathPattern.EXPECTED, "/");
-        String to = of.required("to", AdaptationRuleReader::pattern, PathPattern.EXPECTED, "/");
+        String from = of.about("The path after the version, such as `/{id}/lines`. With"
+                        + " `/**` at the end of both paths, the rest is kept.")
+                .required("from", ValueTypes.PATH.parsedBy(AdaptationRuleReader::pattern, PathPattern.EXPECTED), "/");
+        String to = of.about("The path of the other version, such as `/{id}/items`.")
+                .required("to", ValueTypes.PATH.parsedBy(AdaptationRuleReader::pattern, PathPattern.EXPECTED), "/");
         if (from.endsWith("/**") != to.endsWith("/**")) {
             of.mistake("to", "only one of from and to ends with /**", "both, or none");
         }
@@ -224,15 +273,17 @@ final class AdaptationRuleReader {
             return Optional.empty();
         }
         Map<Integer, Integer> statuses = new TreeMap<>();
-        fields.pairs("status", "a mapping such as { 200: 201 }", (from, to, place) -> {
-            Optional<Integer> key = RewriteReader.status(from);
-            Optional<Integer> value = RewriteReader.status(to);
-            if (key.isPresent() && value.isPresent()) {
-                statuses.put(key.get(), value.get());
-            } else {
-                fields.mistakes().add(place, "is not a status that can be changed", STATUS);
-            }
-        });
+        fields.about("Replaces the status of a response, as in `{ 200: 201 }`.")
+                .typedPairs(
+                        "status", "a mapping such as { 200: 201 }", ValueType.integer(200, 599), (from, to, place) -> {
+                            Optional<Integer> key = RewriteReader.status(from);
+                            Optional<Integer> value = RewriteReader.status(to);
+                            if (key.isPresent() && value.isPresent()) {
+                                statuses.put(key.get(), value.get());
+                            } else {
+                                fields.mistakes().add(place, "is not a status that can be changed", STATUS);
+                            }
+                        });
         if (side == Side.REQUEST) {
             fields.mistake("status", "does not apply to requests", "a response rule");
         } else if (statuses.isEmpty()) {
@@ -242,7 +293,10 @@ final class AdaptationRuleReader {
     }
 
     private ValuePlace at(MappingReader of) {
-        ValuePlace at = place(of, "at");
+        ValuePlace at = place(
+                of.about("The place of the value: a JSON Pointer, `header:NAME`, and"
+                        + " in requests also `query:NAME` or `path:NAME`."),
+                "at");
         if (at.inBody() && at.name().isEmpty()) {
             of.mistake("at", "is the whole body", "a location inside the body");
         }
@@ -250,7 +304,8 @@ final class AdaptationRuleReader {
     }
 
     private ValuePlace place(MappingReader of, String field) {
-        ValuePlace place = of.required(field, ValuePlace::of, side == Side.REQUEST ? PLACE : RESPONSE_PLACE, NOWHERE);
+        ValuePlace place = of.required(
+                field, ValueType.text("place", ValuePlace::of, side == Side.REQUEST ? PLACE : RESPONSE_PLACE), NOWHERE);
         check(of, field, place);
         return place;
     }
@@ -287,9 +342,5 @@ final class AdaptationRuleReader {
 
     private String json(SyntaxNode tree, ConfigPath path) {
         return JsonValues.text(tree, path, fields.mistakes());
-    }
-
-    private static Optional<Form> form(String text) {
-        return ValueParsers.oneOf(Form.values(), EnumNames::of, text).filter(form -> form != Form.AS_IS);
     }
 }

@@ -7,20 +7,30 @@ import java.util.Optional;
 
 /** Reads the policy {@code address}. */
 public final class AddressPolicyReader {
-    static final String NETWORKS = ValueParsers.NETWORK + ", or file:PATH of a list of them";
+    static final ValueType<String> NETWORKS = ValueType.of(
+            AddressPolicyReader::networks,
+            ValueParsers.NETWORK + ", or file:PATH of a list of them",
+            ValueTypes.NETWORK_SYNTAX,
+            ValueTypes.FILE_SYNTAX);
 
     public static final PolicyKind<AddressPolicy> KIND = PolicyKind.of(
-            "address",
-            AddressPolicy.class,
-            "a mapping such as { allow: [10.0.0.0/8] }",
-            AddressPolicyReader::read,
-            Rule.GUARDS);
+                    "address",
+                    AddressPolicy.class,
+                    "a mapping such as { allow: [10.0.0.0/8] }",
+                    AddressPolicyReader::read,
+                    Rule.GUARDS)
+            .about("Allows or denies requests by the client's address.");
 
     private AddressPolicyReader() {}
 
     static AddressPolicy read(String name, MappingReader fields) {
-        List<String> allow = fields.words("allow", NETWORKS, AddressPolicyReader::networks);
-        List<String> deny = fields.words("deny", NETWORKS, AddressPolicyReader::networks);
+        List<String> allow = fields.about(
+                        "Only clients in these networks are served, and all"
+                                + " others get 403. A file has a list of networks.",
+                        "every address")
+                .words("allow", NETWORKS);
+        List<String> deny = fields.about("Clients in these networks get 403. The policy needs `allow`, `deny` or both.")
+                .words("deny", NETWORKS);
         fields.end();
         if (!fields.has("allow") && !fields.has("deny")) {
             fields.mistakes().add(fields.place(), "has neither allow nor deny", "at least one of them");

@@ -40,13 +40,17 @@ final class AlertConditionReader {
     }
 
     static Optional<Alert.Condition> read(MappingReader fields, ConfigLists lists) {
-        String text = fields.required(
-                "when",
-                written -> Optional.of(written.strip().replaceAll("\\s+", " "))
-                        .filter(line -> line.length() <= MAX_LENGTH
-                                && FORM.matcher(line).matches()),
-                EXPECTED,
-                "");
+        String text = fields.about("The [condition](reference/alerts.md#conditions) under which the"
+                        + " alert fires, such as `errors(orders) > 5% for 2m`.")
+                .required(
+                        "when",
+                        ValueType.text(
+                                "condition",
+                                written -> Optional.of(written.strip().replaceAll("\\s+", " "))
+                                        .filter(line -> line.length() <= MAX_LENGTH
+                                                && FORM.matcher(line).matches()),
+                                EXPECTED),
+                        "");
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
             return Optional.empty();

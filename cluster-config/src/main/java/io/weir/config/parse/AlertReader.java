@@ -2,7 +2,6 @@ package io.weir.config.parse;
 
 import io.weir.config.model.Alert;
 import io.weir.config.model.Alert.SmtpTls;
-import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.ReadContext.NameRegistry;
@@ -27,8 +26,9 @@ final class AlertReader {
 
     /** @param earlier the number of alerts in the parts before this one */
     static List<Alert> readAll(MappingReader root, ConfigLists lists, int earlier) {
-        List<Optional<Alert>> alerts =
-                root.items("alerts", "mappings", (item, path) -> read(root.item(item, path, "a mapping"), lists));
+        List<Optional<Alert>> alerts = root.about(
+                        "Rules that notify people of errors, latency and other signals. There may be 100.")
+                .items("alerts", "mappings", (item, path) -> read(root.item(item, path, "a mapping"), lists));
         if (!alerts.isEmpty() && earlier + alerts.size() > MAX_ALERTS) {
             root.mistake("alerts", "has " + (earlier + alerts.size()) + " rules", "at most " + MAX_ALERTS);
         }
@@ -36,14 +36,15 @@ final class AlertReader {
     }
 
     private static Optional<Alert> read(MappingReader fields, ConfigLists lists) {
-        String name = fields.reading().names().declare(NameRegistry.Kind.ALERT, fields);
+        String name = fields.reading()
+                .names()
+                .declare(NameRegistry.Kind.ALERT, fields.about("The name of the alert, which notifications show."));
         Optional<Alert.Condition> when = AlertConditionReader.read(fields, lists);
-        String description = fields.value(
-                        "description",
-                        text -> Optional.of(text.strip()).filter(any -> text.length() <= 1000),
-                        "text of at most 1000 characters")
-                .orElse("");
-        int minRequests = fields.integer("min-requests", 1, 1, 1_000_000_000);
+        String description = fields.about("Text for the notification, such as a link to a runbook.")
+                .valueOr("description", ValueTypes.DESCRIPTION, "");
+        int minRequests = fields.about("A condition on an error rate, a latency or an error budget is"
+                        + " not met while its window has fewer requests than this.")
+                .integer("min-requests", 1, 1, 1_000_000_000);
         if (fields.has("min-requests") && when.isPresent() && !isRelative(when.get())) {
             fields.mistake(
                     "min-requests",
@@ -64,7 +65,9 @@ final class AlertReader {
     }
 
     private static List<Alert.Receiver> receivers(MappingReader fields) {
-        if (!fields.has("to")) {
+        if (!fields.about("A receiver of notifications, or a list of up to four."
+                        + " With `[]`, only the admin API shows the alert.")
+                .has("to")) {
             fields.missing("to", RECEIVER);
         }
         List<MappingReader> each = fields.json("to") instanceof SyntaxNode.Sequence
@@ -77,11 +80,21 @@ final class AlertReader {
     }
 
     private static Optional<Alert.Receiver> receiver(MappingReader fields) {
-        Optional<SecretRef> url = fields.value(
-                "webhook", ValueParsers::secretRef, ValueParsers.SECRET + " with the URL, which is a secret");
-        List<String> addresses = fields.oneOrMore("email", MAILBOX, text -> ValueParsers.matching(MAILBOXES, text));
-        Optional<Alert.Smtp> smtp = fields.child("smtp", SMTP).map(AlertReader::smtp);
-        Optional<SecretRef> trust = fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET);
+        Optional<SecretRef> url = fields.about("A secret that contains the URL to which notifications are"
+                        + " posted. A receiver has either `webhook` or `email`.")
+                .value(
+                        "webhook",
+                        ValueTypes.SECRET.expecting(ValueParsers.SECRET + " with the URL, which is a secret"));
+        List<String> addresses = fields.about("The addresses that get notifications by mail.")
+                .oneOrMore("email", ValueType.matching("mail address", MAILBOXES, MAILBOX));
+        Optional<Alert.Smtp> smtp = fields.about("The mail server.", "required with `email`")
+                .child("smtp", SMTP)
+                .map(AlertReader::smtp);
+        Optional<SecretRef> trust = fields.about(
+                        "The certificate authorities with which the webhook"
+                                + " or the mail server is verified, in PEM.",
+                        "the system's authorities")
+                .value("trust", ValueTypes.SECRET);
         fields.end();
         if (fields.has("webhook")) {
             if (fields.has("email") || fields.has("smtp")) {
@@ -102,24 +115,34 @@ final class AlertReader {
     }
 
     private static Alert.Smtp smtp(MappingReader fields) {
-        HostPort server = fields.required(
-                "server",
-                ValueParsers::hostPort,
-                "host:port, e.g. mail.example.com:587",
-                new HostPort("localhost", 587));
+        HostPort server = fields.about("The host and port of the mail server.")
+                .required(
+                        "server",
+                        ValueTypes.ADDRESS.expecting("host:port, e.g. mail.example.com:587"),
+                        new HostPort("localhost", 587));
         Alert.Smtp smtp = new Alert.Smtp(
                 server,
-                fields.value(
+                fields.about(
+                                "How the connection is encrypted. With `starttls`, sending fails if the"
+                                        + " server does not offer it. The certificate and its name are verified.",
+                                "`implicit` on port 465, otherwise `starttls`")
+                        .valueOr(
                                 "tls",
-                                text -> ValueParsers.oneOf(SmtpTls.values(), EnumNames::of, text),
-                                "starttls, implicit or none")
-                        .orElse(server.port() == 465 ? SmtpTls.IMPLICIT : SmtpTls.STARTTLS),
-                fields.required("from", text -> ValueParsers.matching(MAILBOXES, text), MAILBOX, ""),
-                fields.value("username", ValueParsers::nonEmptyHeaderValue, ValueParsers.VALUE)
-                        .orElse(""),
-                fields.value("password", ValueParsers::secretRef, ValueParsers.SECRET),
-                fields.value("helo", ValueParsers::host, "a host name, e.g. gateway.example.com")
-                        .orElse(""));
+                                ValueType.oneOf(SmtpTls.values()),
+                                server.port() == 465 ? SmtpTls.IMPLICIT : SmtpTls.STARTTLS),
+                fields.about("The sender's address.")
+                        .required("from", ValueType.matching("mail address", MAILBOXES, MAILBOX), ""),
+                fields.about("The user name at the mail server.").valueOr("username", ValueTypes.ASCII, ""),
+                fields.about("The password of `username`. It is sent only over TLS.")
+                        .value("password", ValueTypes.SECRET),
+                fields.about(
+                                "The name with which the node greets the server (`EHLO`). If the node's"
+                                        + " host name has no dot, the domain of `from` is appended to it.",
+                                "the node's host name")
+                        .valueOr(
+                                "helo",
+                                ValueType.text("host", ValueParsers::host, "a host name, e.g. gateway.example.com"),
+                                ""));
         if (fields.has("username") != fields.has("password")) {
             fields.missing(fields.has("username") ? "password" : "username", "both username and password, or neither");
         }

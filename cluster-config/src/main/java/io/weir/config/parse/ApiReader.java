@@ -27,11 +27,15 @@ final class ApiReader {
     private ApiReader() {}
 
     static Api read(MappingReader fields) {
-        String name = fields.reading().names().declare(NameRegistry.Kind.API, fields);
-        List<String> hosts = RouteReader.hosts(fields);
-        String path = fields.required("path", PathPattern::literal, PathPattern.LITERAL, "/");
-        List<String> policies = RouteReader.policies(fields);
-        Api.Versioning versioning = fields.child("versioning", "a mapping such as { by: path }")
+        String name = fields.reading().names().declare(NameRegistry.Kind.API, fields.about("The name of the API."));
+        List<String> hosts = RouteReader.hosts(fields.about(
+                "The hosts of the API, such as `api.example.com`. `*.example.com` stands for one or more labels.",
+                "every host"));
+        String path = fields.about("The API serves this path and everything below it.")
+                .required("path", ValueTypes.PATH, "/");
+        List<String> policies = RouteReader.policies(fields.about("The names of the policies for all versions."));
+        Api.Versioning versioning = fields.about("Where a request names its version.", "`{ by: path }`")
+                .child("versioning", "a mapping such as { by: path }")
                 .map(ApiReader::versioning)
                 .orElse(new Api.Versioning(Api.By.PATH, ""));
         Map<String, ConfigLocation> adapted = new HashMap<>();
@@ -47,7 +51,18 @@ final class ApiReader {
     }
 
     private static Api.Versioning versioning(MappingReader fields) {
-        Api.Versioning versioning = fields.required("by", ApiReader::by, BY, new Api.Versioning(Api.By.PATH, ""));
+        Api.Versioning versioning = fields.about(
+                        "With `path`, the version is a segment such as `/orders/v1/…`. With `media-type`, it"
+                                + " is in `Accept`, as in `application/vnd.x.v1+json` or `;version=v1`, and otherwise"
+                                + " in the `Content-Type` of the body. Responses get a matching `Vary`.")
+                .required(
+                        "by",
+                        ValueType.of(
+                                ApiReader::by,
+                                BY,
+                                new Syntax.Words(List.of("path", "media-type")),
+                                new Syntax.Text("`header:NAME`, `query:NAME`", "(?:header|query):.+")),
+                        new Api.Versioning(Api.By.PATH, ""));
         fields.end();
         return versioning;
     }
@@ -71,11 +86,12 @@ final class ApiReader {
     private static List<Api.Version> versions(
             MappingReader fields, String path, Api.Versioning versioning, Map<String, ConfigLocation> adapted) {
         Set<String> seen = new HashSet<>();
-        List<Api.Version> versions = fields.items("versions", VERSIONS, (item, at) -> {
-            MappingReader version =
-                    MappingReader.of(fields.reading(), item, at, "a mapping such as { name: v1, to: orders }");
-            return version(version, path, versioning, seen, adapted);
-        });
+        List<Api.Version> versions = fields.about("The versions that are served side by side.")
+                .items("versions", VERSIONS, (item, at) -> {
+                    MappingReader version =
+                            MappingReader.of(fields.reading(), item, at, "a mapping such as { name: v1, to: orders }");
+                    return version(version, path, versioning, seen, adapted);
+                });
         if (!fields.has("versions")) {
             fields.missing("versions", VERSIONS);
         } else if (versions.isEmpty() && fields.tree("versions") instanceof SyntaxNode.Sequence) {
@@ -94,24 +110,39 @@ final class ApiReader {
             Api.Versioning versioning,
             Set<String> seen,
             Map<String, ConfigLocation> adapted) {
-        String name = fields.required("name", ValueParsers::name, ValueParsers.NAME, "");
+        String name =
+                fields.about("The name of the version, as requests have it.").required("name", ValueTypes.NAME, "");
         if (!name.isEmpty() && !seen.add(name)) {
             fields.mistake("name", "there is another version \"" + name + "\"", "each version once");
         }
-        Optional<Adaptation> adapt = fields.child("adapt", AdaptationReader.EXPECTED)
+        Optional<Adaptation> adapt = fields.about("[Translates](reference/api-versions.md#adaptation) requests"
+                        + " to another version, so that this one needs no backend. It"
+                        + " takes the place of `to` and `path-rewrite`.")
+                .child("adapt", AdaptationReader.EXPECTED)
                 .map(from -> {
                     adapted.put(name, from.place("from"));
                     return AdaptationReader.read(from);
                 });
-        Action.Forward to = ForwardingReader.read(adapt.isPresent() ? NOWHERE : ActionReader.forward(fields), fields);
+        Action.Forward to = ForwardingReader.read(
+                adapt.isPresent()
+                        ? NOWHERE
+                        : ActionReader.forward(fields.about(
+                                "The upstream of this version, or several by weight.", "required without `adapt`")),
+                fields);
         if (adapt.isPresent()) {
             rejectOnAdapted(fields, "to");
             rejectOnAdapted(fields, "redirects");
             rejectOnAdapted(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
         }
-        boolean isDefault = fields.flag("default", false);
-        Optional<LocalDate> deprecated = fields.value("deprecated", ValueParsers::date, ValueParsers.DATE);
-        Optional<LocalDate> sunset = fields.value("sunset", ValueParsers::date, ValueParsers.DATE);
+        boolean isDefault = fields.about("Requests without a version get this one. An API has at most"
+                        + " one default; without it, such requests get 404.")
+                .flag("default", false);
+        Optional<LocalDate> deprecated = fields.about("Responses announce this date in `Deprecation` (RFC"
+                        + " 9745), with a `Link` to the successor.")
+                .value("deprecated", ValueTypes.DATE);
+        Optional<LocalDate> sunset = fields.about(
+                        "Responses announce this date in `Sunset` (RFC 8594). It must not be before `deprecated`.")
+                .value("sunset", ValueTypes.DATE);
         if (deprecated.isPresent() && sunset.isPresent() && sunset.get().isBefore(deprecated.get())) {
             fields.mistake("sunset", "is before deprecated", "a date that is not earlier (RFC 8594)");
         }
@@ -121,10 +152,10 @@ final class ApiReader {
                 isDefault,
                 deprecated,
                 sunset,
-                RouteReader.policies(fields),
+                RouteReader.policies(fields.about("The names of further policies for this version.")),
                 rewrite(fields, path, versioning, name, isDefault),
-                HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE),
+                HeaderEditsReader.ofRequests(fields, "request-headers"),
+                HeaderEditsReader.ofResponses(fields, "response-headers"),
                 adapt);
         fields.reserved("openapi", "metadata").end();
         return version;

@@ -27,25 +27,34 @@ public final class AuthenticateReader {
     private static final Duration MAX_FAILURE_PERIOD = Duration.ofDays(1);
 
     public static final PolicyKind<Policy.Authenticate> KIND = PolicyKind.of(
-            "authenticate",
-            Policy.Authenticate.class,
-            "a mapping with any-of or all-of",
-            AuthenticateReader::read,
-            Rule.GUARDS,
-            Rule.ONCE_PER_ROUTE);
+                    "authenticate",
+                    Policy.Authenticate.class,
+                    "a mapping with any-of or all-of",
+                    AuthenticateReader::read,
+                    Rule.GUARDS,
+                    Rule.ONCE_PER_ROUTE)
+            .about("Identifies the caller by a credential.");
 
     private AuthenticateReader() {}
 
     static Policy.Authenticate read(String name, MappingReader fields) {
-        boolean forward = fields.flag("forward-credentials", false);
+        boolean forward = fields.about(
+                        "Whether backends receive the valid credentials. If they do, a request that has a"
+                                + " credential twice gets 401, because the backend could read the other one.")
+                .flag("forward-credentials", false);
         Requirement requirement = branch(fields, 1).orElseGet(Requirement::anyOf);
         if (fields.has("any-of") == fields.has("all-of")) {
             fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
         Optional<FailedLoginLimit> guessing = failureLimit(fields.renamed("guessing", "failure-limit"));
-        boolean strips = fields.value("other-routes", ValueParsers.either("strip", "keep"), "strip or keep")
-                .orElse(true);
+        boolean strips = fields.about(
+                        "Routes without this policy remove its credentials and headers from requests. With"
+                                + " `keep` they [forward"
+                                + " them](reference/policies/authenticate.md#what-backends-receive), except"
+                                + " `X-Consumer-…` and the sessions of `oidc`, and the policy counts failed attempts on"
+                                + " its own. Use that for the routes of independent teams.")
+                .valueOr("other-routes", ValueType.either("strip", "keep"), true);
         List<String> groups = ScopeReader.groups(fields);
         fields.end();
         checkAnonymous(requirement, fields);
@@ -55,22 +64,37 @@ public final class AuthenticateReader {
     private static Map<String, IdentityTemplate> forward(MappingReader fields) {
         Map<String, IdentityTemplate> templates = new LinkedHashMap<>();
         Mistakes mistakes = fields.mistakes();
-        fields.pairs("forward", "a mapping such as { X-User: \"{claim.email}\" }", (name, text, place) -> {
-            Optional<IdentityTemplate> template = ValueParsers.headerValue(text).flatMap(IdentityTemplate::parse);
-            if (HeaderEditTarget.addableHeader(name).isEmpty()) {
-                mistakes.add(place, "cannot be forwarded", ValueParsers.FIELD);
-            } else if (template.isEmpty()) {
-                mistakes.add(place, "is not a template", TEMPLATE);
-            } else {
-                templates.put(name, template.get());
-            }
-        });
+        fields.about("Further headers for backends, by their names. A value may contain"
+                        + " `{consumer.name}`, `{consumer.groups}`, `{consumer.plan}`,"
+                        + " `{consumer.external-id}`, `{consumer.metadata.NAME}`, `{scope}` and"
+                        + " `{claim.NAME}`. A header is left out if one of its values is unknown.")
+                .pairs("forward", "a mapping such as { X-User: \"{claim.email}\" }", (name, text, place) -> {
+                    Optional<IdentityTemplate> template =
+                            ValueParsers.headerValue(text).flatMap(IdentityTemplate::parse);
+                    if (HeaderEditTarget.addableHeader(name).isEmpty()) {
+                        mistakes.add(place, "cannot be forwarded", ValueParsers.FIELD);
+                    } else if (template.isEmpty()) {
+                        mistakes.add(place, "is not a template", TEMPLATE);
+                    } else {
+                        templates.put(name, template.get());
+                    }
+                });
         return templates;
     }
 
     private static Optional<Requirement> branch(MappingReader fields, int depth) {
-        Optional<Requirement> any = items(fields, "any-of", depth).map(Requirement.AnyOf::new);
-        Optional<Requirement> all = items(fields, "all-of", depth).map(Requirement.AllOf::new);
+        Optional<Requirement> any = items(
+                        fields.about("The request needs one of these credentials, and the first valid one counts."
+                                + " Use either `any-of` or `all-of`. They can be nested four levels deep."),
+                        "any-of",
+                        depth)
+                .map(Requirement.AnyOf::new);
+        Optional<Requirement> all = items(
+                        fields.about("The request needs all of these credentials. The first one identifies"
+                                + " the consumer, and the scopes and claims of all are combined."),
+                        "all-of",
+                        depth)
+                .map(Requirement.AllOf::new);
         return any.or(() -> all);
     }
 
@@ -135,7 +159,12 @@ public final class AuthenticateReader {
 
     /** Reads {@code failure-limit}: {@code off} or the number of failures allowed. */
     public static Optional<FailedLoginLimit> failureLimit(MappingReader fields) {
-        SyntaxNode tree = fields.tree("failure-limit");
+        SyntaxNode tree = fields.about(
+                        "Limits the [failed attempts](reference/policies/authenticate.md#failed-attempts)"
+                                + " to guess a credential.",
+                        "that of the fields below")
+                .takes("failure-limit", ValueType.words(OFF))
+                .tree("failure-limit");
         if (tree == null) {
             return Optional.of(FailedLoginLimit.DEFAULT);
         }
@@ -146,18 +175,15 @@ public final class AuthenticateReader {
     }
 
     private static FailedLoginLimit failureTerms(MappingReader fields) {
-        int failures = fields.value(
-                        "failures",
-                        text -> ValueParsers.integer(text, 1, MAX_FAILURES),
-                        "a whole number from 1 to " + MAX_FAILURES)
-                .orElse(FailedLoginLimit.DEFAULT.failures());
-        Duration per = fields.value("per", AuthenticateReader::failurePeriod, "a duration from 1s to 24h")
-                .orElse(FailedLoginLimit.DEFAULT.per());
+        int failures = fields.about("The number of failed attempts that are allowed in the time `per`.")
+                .valueOr("failures", ValueType.integer(1, MAX_FAILURES), FailedLoginLimit.DEFAULT.failures());
+        Duration per = fields.about("The time in which `failures` attempts are allowed.")
+                .valueOr(
+                        "per",
+                        ValueType.duration(Duration.ofSeconds(1), MAX_FAILURE_PERIOD)
+                                .expecting("a duration from 1s to 24h"),
+                        FailedLoginLimit.DEFAULT.per());
         fields.end();
         return new FailedLoginLimit(failures, per);
-    }
-
-    private static Optional<Duration> failurePeriod(String text) {
-        return Units.duration(text).filter(per -> per.toSeconds() >= 1 && per.compareTo(MAX_FAILURE_PERIOD) <= 0);
     }
 }

@@ -28,7 +28,9 @@ public final class AuthorizeReader {
             "cel",
             "groups");
     private static final String CEL = "a boolean expression over " + Variables.names();
-    private static final String TEXT = "text of at most 500 characters";
+    private static final ValueType<String> TEXT =
+            ValueType.text("text", AuthorizeReader::text, "text of at most 500 characters");
+    private static final ValueType<String> TRUE = ValueType.words("true");
     private static final int MAX_DEPTH = 8;
     private static final int MAX_LENGTH = 500;
     private static final AccessRule NOBODY = new AccessRule.AnyOf(List.of());
@@ -39,6 +41,7 @@ public final class AuthorizeReader {
                     "a mapping such as { group: gold }",
                     AuthorizeReader::read,
                     Rule.GUARDS)
+            .about("Decides who may do what.")
             .needsConsumer(policy -> policy.rule().requiresIdentity());
 
     private AuthorizeReader() {}
@@ -53,10 +56,17 @@ public final class AuthorizeReader {
             return NOBODY;
         }
         long kinds = KINDS.stream().filter(fields::has).count();
-        Optional<AccessRule> rule = items(fields, "all-of", depth)
+        Optional<AccessRule> rule = items(
+                        fields.about("True if all of these conditions are true. A mapping has exactly one"
+                                + " condition, and conditions can be nested eight levels deep."),
+                        "all-of",
+                        depth)
                 .<AccessRule>map(AccessRule.AllOf::new)
-                .or(() -> items(fields, "any-of", depth).map(AccessRule.AnyOf::new))
-                .or(() -> fields.child("not", EXPECTED).map(item -> new AccessRule.Not(rule(item, depth + 1))))
+                .or(() -> items(fields.about("True if one of these conditions is true."), "any-of", depth)
+                        .map(AccessRule.AnyOf::new))
+                .or(() -> fields.about("True if this condition is known to be false.")
+                        .child("not", EXPECTED)
+                        .map(item -> new AccessRule.Not(rule(item, depth + 1))))
                 .or(() -> leaf(fields));
         if (depth == 1) {
             rule = rule.or(() -> groups(fields));
@@ -83,34 +93,45 @@ public final class AuthorizeReader {
     }
 
     private static Optional<AccessRule> leaf(MappingReader fields) {
-        return fields.value("anyone", AuthorizeReader::isTrue, "true")
+        return fields.about("Always true. Use it for routes that are public on purpose.")
+                .value("anyone", TRUE)
                 .<AccessRule>map(always -> new AccessRule.Anyone())
-                .or(() -> fields.value("authenticated", AuthorizeReader::isTrue, "true")
+                .or(() -> fields.about("True if the caller has a valid credential other than `anonymous`.")
+                        .value("authenticated", TRUE)
                         .map(always -> new AccessRule.Authenticated()))
-                .or(() -> fields.value("group", AuthorizeReader::text, TEXT).map(AccessRule.Group::new))
-                .or(() -> fields.value("scope", ValueParsers::scope, ValueParsers.SCOPE)
+                .or(() -> fields.about("True if the consumer is in this group, by its configuration or by its token.")
+                        .value("group", TEXT)
+                        .map(AccessRule.Group::new))
+                .or(() -> fields.about("True if the credential has this scope. Tokens have"
+                                + " scopes, and so do API keys with `scopes`.")
+                        .value("scope", ValueTypes.SCOPE)
                         .map(AccessRule.Scope::new))
-                .or(() -> fields.child("claim", "{ name: dept, value: sales }").map(AuthorizeReader::claim))
-                .or(() -> fields.value("consumer", AuthorizeReader::text, TEXT).map(AccessRule.ConsumerNamed::new))
-                .or(() -> fields.value("plan", ValueParsers::name, ValueParsers.NAME)
+                .or(() -> fields.about("True if a claim of the token has a value.")
+                        .child("claim", "{ name: dept, value: sales }")
+                        .map(AuthorizeReader::claim))
+                .or(() -> fields.about("True if the consumer has this name.")
+                        .value("consumer", TEXT)
+                        .map(AccessRule.ConsumerNamed::new))
+                .or(() -> fields.about("True if the consumer has this plan.")
+                        .value("plan", ValueTypes.NAME)
                         .map(AccessRule.Plan::new))
                 .or(() -> methods(fields))
-                .or(() -> fields.child("certificate", "{ san: \"*.example.com\" }")
+                .or(() -> fields.about("True if the client certificate matches all of these patterns, in"
+                                + " which `*` stands for any text. At least one is required.")
+                        .child("certificate", "{ san: \"*.example.com\" }")
                         .map(AuthorizeReader::certificate))
                 .or(() -> cel(fields));
     }
 
     private static Optional<AccessRule> cel(MappingReader fields) {
-        Optional<String> text = fields.value("cel", Optional::of, CEL);
+        Optional<String> text = fields.about(
+                        "True if this [expression](reference/policies/authorize.md#expressions) is true.")
+                .value("cel", ValueType.text("expression in CEL", Optional::of, CEL));
         return text.map(said -> {
             Expression.Checked checked = Expression.check(said);
             checked.mistakes().forEach(mistake -> fields.mistake("cel", mistake, CEL));
             return checked.mistakes().isEmpty() ? new AccessRule.Cel(said, checked.variables()) : NOBODY;
         });
-    }
-
-    private static Optional<Boolean> isTrue(String text) {
-        return ValueParsers.bool(text).filter(always -> always);
     }
 
     private static Optional<String> text(String text) {
@@ -119,14 +140,17 @@ public final class AuthorizeReader {
 
     private static AccessRule claim(MappingReader fields) {
         AccessRule claim = new AccessRule.Claim(
-                fields.required("name", AuthorizeReader::text, TEXT, ""),
-                fields.required("value", AuthorizeReader::text, TEXT, ""));
+                fields.about("The claim. It may be nested, as in `realm_access.roles`.")
+                        .required("name", TEXT, ""),
+                fields.about("The claim must equal this value, or be a list that contains it.")
+                        .required("value", TEXT, ""));
         fields.end();
         return claim;
     }
 
     private static Optional<AccessRule> methods(MappingReader fields) {
-        List<String> methods = fields.oneOrMore("method", ValueParsers.METHOD, ValueParsers::method);
+        List<String> methods = fields.about("True if the request has one of these methods. `GET` includes `HEAD`.")
+                .oneOrMore("method", ValueTypes.METHOD);
         if (fields.isEmptyList("method")) {
             fields.mistake("method", "is empty", "at least one method");
         }
@@ -135,9 +159,11 @@ public final class AuthorizeReader {
 
     private static AccessRule certificate(MappingReader fields) {
         AccessRule.Certificate rule = new AccessRule.Certificate(
-                fields.value("san", AuthorizeReader::text, TEXT),
-                fields.value("subject", AuthorizeReader::text, TEXT),
-                fields.value("issuer", AuthorizeReader::text, TEXT));
+                fields.about("A host, mail address, URI or IP address among the alternative names.")
+                        .value("san", TEXT),
+                fields.about("The subject, written as in `CN=a,O=b` (RFC 2253).")
+                        .value("subject", TEXT),
+                fields.about("The issuer, written like `subject`.").value("issuer", TEXT));
         fields.end();
         if (rule.san().or(rule::subject).or(rule::issuer).isEmpty()) {
             fields.mistakes().add(fields.place(), "has no pattern", "san, subject or issuer");
@@ -146,7 +172,9 @@ public final class AuthorizeReader {
     }
 
     private static Optional<AccessRule> groups(MappingReader fields) {
-        List<String> groups = fields.words("groups", "a group's name", ValueParsers::name);
+        List<String> groups = fields.about("True if the consumer is in one of these groups. This"
+                        + " short form can only be the whole policy.")
+                .words("groups", ValueTypes.NAME.expecting("a group's name"));
         if (!fields.has("groups")) {
             return Optional.empty();
         }

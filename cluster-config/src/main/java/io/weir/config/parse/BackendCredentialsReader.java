@@ -23,7 +23,11 @@ final class BackendCredentialsReader {
     private BackendCredentialsReader() {}
 
     static Optional<BackendCredentials> read(MappingReader upstream) {
-        return child(upstream, "credentials", "a mapping such as { bearer: \"env:KEY\" }")
+        return child(
+                        upstream.about("What the gateway sends to authenticate itself to the"
+                                + " backend: a secret, an OAuth 2 token or an AWS signature."),
+                        "credentials",
+                        "a mapping such as { bearer: \"env:KEY\" }")
                 .flatMap(BackendCredentialsReader::credentials);
     }
 
@@ -38,12 +42,23 @@ final class BackendCredentialsReader {
 
     private static Optional<BackendCredentials> credentials(MappingReader fields) {
         List<Optional<? extends BackendCredentials>> forms = List.of(
-                secret(fields, "bearer")
+                secret(
+                                fields.about(
+                                        "A secret that is sent as `Authorization: Bearer …`. It is one line of up to"
+                                                + " 16 KiB. Use exactly one of `bearer`, `header`, `oauth2` and `aws`."),
+                                "bearer")
                         .map(ref -> new BackendCredentials.Fixed("Authorization", new HeaderSecret(ref, "Bearer "))),
                 header(fields),
-                child(fields, "oauth2", "a mapping with token-url, client-id and client-secret")
+                child(
+                                fields.about("The gateway fetches access tokens with the client"
+                                        + " credentials grant, and sends them to the backend."),
+                                "oauth2",
+                                "a mapping with token-url, client-id and client-secret")
                         .map(BackendCredentialsReader::oauth2),
-                child(fields, "aws", "a mapping with service, region, access-key-id and secret-access-key")
+                child(
+                                fields.about("The gateway signs requests with AWS Signature Version 4."),
+                                "aws",
+                                "a mapping with service, region, access-key-id and secret-access-key")
                         .map(BackendCredentialsReader::aws));
         fields.end();
         if (Stream.of("bearer", "header", "oauth2", "aws").filter(fields::has).count() != 1) {
@@ -53,13 +68,18 @@ final class BackendCredentialsReader {
     }
 
     private static Optional<BackendCredentials.Fixed> header(MappingReader fields) {
-        Optional<String> name = fields.value("header", HeaderEditTarget::addableHeader, HeaderEditTarget.NAME);
-        Optional<SecretRef> value = secret(fields, "value");
-        String prefix = fields.value(
+        Optional<String> name = fields.about("The header in which `value` is sent.")
+                .value("header", ValueTypes.ADDABLE_HEADER.expecting(HeaderEditTarget.NAME));
+        Optional<SecretRef> value =
+                secret(fields.about("The secret that is sent in `header`.", "required with `header`"), "value");
+        String prefix = fields.about("Text that precedes `value`, such as `\"Basic \"`.")
+                .valueOr(
                         "prefix",
-                        text -> ValueParsers.headerValue(text + "x").map(valid -> text),
-                        "the start of a header value, e.g. \"Token \"")
-                .orElse("");
+                        ValueType.text(
+                                "text",
+                                text -> ValueParsers.headerValue(text + "x").map(valid -> text),
+                                "the start of a header value, e.g. \"Token \""),
+                        "");
         if (fields.has("header") && !fields.has("value")) {
             fields.missing("value", ValueParsers.SECRET);
         }
@@ -70,25 +90,44 @@ final class BackendCredentialsReader {
     }
 
     private static BackendCredentials.OAuth2 oauth2(MappingReader fields) {
-        URI url = fields.required("token-url", ServerUrls::secure, ServerUrls.SECURE, URI.create("https://invalid"));
-        String id = fields.required(
-                "client-id", ValueParsers::nonEmptyHeaderValue, "the gateway's client id at the provider", "");
-        Optional<SecretRef> secret = secret(fields, "client-secret");
-        Credential.ClientAuth auth =
-                CredentialReader.clientAuth(fields).orElse(Credential.ClientAuth.CLIENT_SECRET_BASIC);
-        Optional<SecretRef> key = secret(fields, "private-key");
+        URI url = fields.about("The provider's token endpoint. It needs `https`, except on loopback.")
+                .required("token-url", ValueTypes.SECURE_URL, URI.create("https://invalid"));
+        String id = fields.about("The gateway's client id at the provider.")
+                .required("client-id", ValueTypes.ASCII.expecting("the gateway's client id at the provider"), "");
+        Optional<SecretRef> secret =
+                secret(fields.about("The gateway's client secret. Use either this or `private-key`."), "client-secret");
+        Credential.ClientAuth auth = CredentialReader.clientAuthOrBasic(fields);
+        Optional<SecretRef> key = secret(
+                fields.about("An unencrypted key in PEM for `private_key_jwt`: RSA (RS256), P-256,"
+                        + " P-384 or P-521. The audience of the assertion is `token-url`."),
+                "private-key");
         BackendCredentials.OAuth2 read = new BackendCredentials.OAuth2(
                 url,
                 id,
                 secret.or(() -> key).orElse(NOTHING),
                 secret.map(ref -> auth),
-                fields.value("key-id", ValueParsers::nonEmptyHeaderValue, "the id of the key at the provider"),
-                fields.oneOrMore("scopes", ValueParsers.SCOPE, ValueParsers::scope),
-                fields.value("audience", ValueParsers::nonEmptyHeaderValue, "the name of the API at the provider"),
-                fields.oneOrMore("resource", "an absolute URI without a fragment", BackendCredentialsReader::resource),
-                secret(fields, "trust"),
-                fields.value("timeout", BackendCredentialsReader::timeout, "a duration from 100ms to 30s")
-                        .orElse(Duration.ofSeconds(5)));
+                fields.about("The `kid` of the assertion that is signed with `private-key`.")
+                        .value("key-id", ValueTypes.ASCII.expecting("the id of the key at the provider")),
+                fields.about("The scopes that the gateway requests.").oneOrMore("scopes", ValueTypes.SCOPE),
+                fields.about("Sent as the parameter `audience` of the token request.")
+                        .value("audience", ValueTypes.ASCII.expecting("the name of the API at the provider")),
+                fields.about("Sent as the parameter `resource` of the token request (RFC 8707).")
+                        .oneOrMore(
+                                "resource",
+                                ValueType.text(
+                                        "URI",
+                                        BackendCredentialsReader::resource,
+                                        "an absolute URI without a fragment")),
+                secret(
+                        fields.about(
+                                "The certificate authorities with which the provider is verified, in PEM.",
+                                "the system's authorities"),
+                        "trust"),
+                fields.about("How long one token request may take.")
+                        .valueOr(
+                                "timeout",
+                                ValueType.duration(Duration.ofMillis(100), MAX_TIMEOUT),
+                                Duration.ofSeconds(5)));
         fields.end();
         if (fields.has("client-secret") == fields.has("private-key")) {
             fields.mistakes().add(fields.place(), "needs one of client-secret and private-key", "exactly one");
@@ -96,10 +135,6 @@ final class BackendCredentialsReader {
         onlyWith(fields, "client-auth", "client-secret");
         onlyWith(fields, "key-id", "private-key");
         return read;
-    }
-
-    private static Optional<Duration> timeout(String text) {
-        return Units.duration(text).filter(value -> value.compareTo(MAX_TIMEOUT) <= 0 && value.toMillis() >= 100);
     }
 
     private static Optional<URI> resource(String text) {
@@ -112,18 +147,28 @@ final class BackendCredentialsReader {
 
     private static BackendCredentials.Aws aws(MappingReader fields) {
         BackendCredentials.Aws read = new BackendCredentials.Aws(
-                fields.required(
-                        "service", text -> ValueParsers.matching(AWS_NAME, text), "a signing name, e.g. s3", ""),
-                fields.required(
-                        "region", text -> ValueParsers.matching(AWS_NAME, text), "a region, e.g. us-east-1", ""),
-                fields.required("access-key-id", ValueParsers::secretRef, ValueParsers.SECRET, NOTHING),
-                fields.required("secret-access-key", ValueParsers::secretRef, ValueParsers.SECRET, NOTHING),
-                secret(fields, "session-token"),
-                (int) fields.size("max-body", 10 << 20, 1, 64 << 20),
-                fields.words(
-                        "client-headers",
-                        "a header name that begins with x-amz- and may end in *",
-                        text -> ValueParsers.matching(AMZ_HEADER, text.toLowerCase(Locale.ROOT))));
+                fields.about("The signing name of the service, such as `s3`,"
+                                + " `bedrock`, `lambda` or `execute-api`.")
+                        .required("service", ValueType.matching("name", AWS_NAME, "a signing name, e.g. s3"), ""),
+                fields.about("The region of the service, such as `us-east-1`.")
+                        .required("region", ValueType.matching("name", AWS_NAME, "a region, e.g. us-east-1"), ""),
+                fields.about("The id of the access key.").required("access-key-id", ValueTypes.SECRET, NOTHING),
+                fields.about("The secret of the access key.").required("secret-access-key", ValueTypes.SECRET, NOTHING),
+                secret(
+                        fields.about("The token of temporary credentials. Weir does not renew them, and uses no profile"
+                                + " and no metadata service, so another program has to replace the files."),
+                        "session-token"),
+                (int) fields.about("The body is collected and hashed for the signature, and a larger one gets"
+                                + " 413. Bodies for S3 are streamed, so the field is not allowed there.")
+                        .size("max-body", 10 << 20, 1, 64 << 20),
+                fields.about("Further `x-amz-` headers that clients may send, such as"
+                                + " `x-amz-target` for DynamoDB. A name may end in `*`.")
+                        .words(
+                                "client-headers",
+                                ValueType.text(
+                                        "header name",
+                                        text -> ValueParsers.matching(AMZ_HEADER, text.toLowerCase(Locale.ROOT)),
+                                        "a header name that begins with x-amz- and may end in *")));
         fields.end();
         if (read.isS3() && fields.has("max-body")) {
             fields.mistake("max-body", "has no effect for S3, whose bodies are streamed", "a request-limits policy");
@@ -132,7 +177,7 @@ final class BackendCredentialsReader {
     }
 
     private static Optional<SecretRef> secret(MappingReader fields, String field) {
-        return fields.value(field, ValueParsers::secretRef, ValueParsers.SECRET);
+        return fields.value(field, ValueTypes.SECRET);
     }
 
     private static void onlyWith(MappingReader fields, String field, String other) {

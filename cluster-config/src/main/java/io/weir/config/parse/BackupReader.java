@@ -25,7 +25,8 @@ final class BackupReader {
     static List<BackupSchedule> readAll(List<MappingReader> roots) {
         List<BackupSchedule> all = new ArrayList<>();
         for (MappingReader root : roots) {
-            all.addAll(root.items("backups", "mappings", (item, path) -> read(root.item(item, path, "a mapping"))));
+            all.addAll(root.about("Schedules on which the cluster writes encrypted backups. There may be 10.")
+                    .items("backups", "mappings", (item, path) -> read(root.item(item, path, "a mapping"))));
             if (all.size() > MAX_SCHEDULES && root.has("backups")) {
                 root.mistake("backups", "has " + all.size() + " schedules", "at most " + MAX_SCHEDULES);
             }
@@ -35,11 +36,18 @@ final class BackupReader {
 
     private static BackupSchedule read(MappingReader fields) {
         BackupSchedule schedule = new BackupSchedule(
-                fields.reading().names().declare(NameRegistry.Kind.BACKUP, fields),
-                fields.duration("every", Duration.ofDays(1), MIN_INTERVAL),
-                fields.duration("offset", Duration.ZERO, Duration.ZERO),
-                fields.integer("keep", 7, 1, MAX_KEPT),
-                secret(fields, "passphrase"),
+                fields.reading().names().declare(NameRegistry.Kind.BACKUP, fields.about("The name of the schedule.")),
+                fields.about("The time between two backups. Intervals are aligned to midnight UTC.")
+                        .duration("every", Duration.ofDays(1), MIN_INTERVAL),
+                fields.about("The time within the interval at which a backup begins."
+                                + " With `3h`, a daily backup begins at 03:00 UTC.")
+                        .duration("offset", Duration.ZERO, Duration.ZERO),
+                fields.about("The number of backups that are kept.").integer("keep", 7, 1, MAX_KEPT),
+                secret(
+                        fields.about(
+                                "The secret with which backups are encrypted, of at least 12 characters. Every core"
+                                        + " node needs it, and so does a node that may become one. Keep a copy elsewhere."),
+                        "passphrase"),
                 target(fields));
         if (schedule.offset().compareTo(schedule.every()) >= 0) {
             fields.mistake("offset", "is not shorter than every", "a time within the interval");
@@ -49,11 +57,14 @@ final class BackupReader {
     }
 
     private static BackupSchedule.Target target(MappingReader fields) {
-        Optional<BackupSchedule.Target> folder = fields.value(
-                        "folder", text -> ValueParsers.matching(FOLDER, text), "an absolute path")
+        Optional<BackupSchedule.Target> folder = fields.about("The folder for the backups. It must exist on every"
+                        + " core node. Use either `folder` or `s3`.")
+                .value("folder", ValueType.matching("absolute path", FOLDER, "an absolute path"))
                 .map(BackupSchedule.Folder::new);
-        Optional<BackupSchedule.Target> s3 =
-                fields.child("s3", "a mapping with bucket").map(BackupReader::s3);
+        Optional<BackupSchedule.Target> s3 = fields.about(
+                        "A bucket of Amazon S3, or of a compatible server, for the backups.")
+                .child("s3", "a mapping with bucket")
+                .map(BackupReader::s3);
         if (fields.has("folder") && fields.has("s3")) {
             fields.mistake("s3", "cannot be combined with folder", "one schedule for each");
         } else if (!fields.has("folder") && !fields.has("s3")) {
@@ -64,29 +75,41 @@ final class BackupReader {
 
     private static BackupSchedule.S3 s3(MappingReader fields) {
         BackupSchedule.S3 s3 = new BackupSchedule.S3(
-                fields.required("bucket", text -> ValueParsers.matching(BUCKET, text), "the name of a bucket", ""),
-                fields.value(
+                fields.about("The name of the bucket.")
+                        .required("bucket", ValueType.matching("name", BUCKET, "the name of a bucket"), ""),
+                fields.about("A folder in the bucket.")
+                        .value(
                                 "prefix",
-                                text -> ValueParsers.matching(PREFIX, text),
-                                "a path of letters, digits and ._-, e.g. weir/prod")
+                                ValueType.matching("path", PREFIX, "a path of letters, digits and ._-, e.g. weir/prod"))
                         .map(prefix -> prefix.endsWith("/") ? prefix : prefix + "/")
                         .orElse(""),
-                fields.required("region", text -> ValueParsers.matching(REGION, text), "a region, e.g. us-east-1", ""),
-                fields.value(
-                        "endpoint",
-                        text -> ServerUrls.any(text)
-                                .filter(url -> url.getRawQuery() == null
-                                        && url.getRawPath().length() <= 1),
-                        "an http or https URL, without user, path or query"),
-                secret(fields, "access-key-id"),
-                secret(fields, "secret-access-key"),
-                fields.value("session-token", ValueParsers::secretRef, ValueParsers.SECRET),
-                fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
+                fields.about("The region of the bucket, such as `us-east-1`.")
+                        .required("region", ValueType.matching("name", REGION, "a region, e.g. us-east-1"), ""),
+                fields.about("The URL of another server, such as `https://minio.example.com:9000`.", "that of AWS")
+                        .value(
+                                "endpoint",
+                                ValueTypes.URL.parsedBy(
+                                        text -> ServerUrls.any(text)
+                                                .filter(url -> url.getRawQuery() == null
+                                                        && url.getRawPath().length() <= 1),
+                                        "an http or https URL, without user, path or query")),
+                secret(
+                        fields.about("The id of the access key. The key needs `s3:PutObject`, `s3:ListBucket` and"
+                                + " `s3:DeleteObject`."),
+                        "access-key-id"),
+                secret(
+                        fields.about("The secret of the access key. Both are read again for each backup."),
+                        "secret-access-key"),
+                fields.about("The token of temporary credentials.").value("session-token", ValueTypes.SECRET),
+                fields.about(
+                                "The certificate authorities with which the server is verified, in PEM.",
+                                "the system's authorities")
+                        .value("trust", ValueTypes.SECRET));
         fields.end();
         return s3;
     }
 
     private static SecretRef secret(MappingReader fields, String field) {
-        return fields.required(field, ValueParsers::secretRef, ValueParsers.SECRET, NOTHING);
+        return fields.required(field, ValueTypes.SECRET, NOTHING);
     }
 }

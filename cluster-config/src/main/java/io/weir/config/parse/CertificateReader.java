@@ -22,30 +22,45 @@ final class CertificateReader {
     private CertificateReader() {}
 
     static Certificate read(MappingReader fields) {
-        String name = fields.reading().names().declare(NameRegistry.Kind.CERTIFICATE, fields);
-        Optional<MappingReader> acme = fields.child("acme", "directory and hosts");
+        String name = fields.reading()
+                .names()
+                .declare(
+                        NameRegistry.Kind.CERTIFICATE,
+                        fields.about("The name by which listeners and upstreams refer to the certificate."));
+        Optional<MappingReader> acme = fields.about("The cluster orders and renews the certificate itself. Use"
+                        + " one of `acme`, `uploaded`, and `chain` with `key`.")
+                .child("acme", "directory and hosts");
         Certificate.Source source;
         if (acme.isPresent()) {
             source = AcmeReader.read(acme.get());
         } else {
-            source = fields.has("uploaded") ? uploaded(fields) : pem(fields);
+            source = fields.about("The certificate is [uploaded](reference/certificates.md#upload)"
+                                    + " over the admin API, before the configuration uses it.")
+                            .has("uploaded")
+                    ? uploaded(fields)
+                    : pem(fields);
         }
         fields.end();
         return new Certificate(name, source);
     }
 
     private static Certificate.Source uploaded(MappingReader fields) {
-        if (!fields.flag("uploaded", true)) {
-            fields.mistake("uploaded", "is false", "true, or chain and key instead");
-        }
+        fields.value("uploaded", ValueType.words("true").expecting("true, or chain and key instead"));
         return new Certificate.Source.Uploaded();
     }
 
     private static Certificate.Source pem(MappingReader fields) {
         return new Certificate.Source.Pem(
-                fields.required("chain", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
-                fields.required("key", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
-                fields.value("ocsp", ValueParsers::secretRef, ValueParsers.SECRET));
+                fields.about("The certificate and its issuers, in PEM.", "required without `acme` and `uploaded`")
+                        .required("chain", ValueTypes.SECRET, NOWHERE),
+                fields.about(
+                                "The private key in PEM (PKCS #8, PKCS #1 or SEC 1), not"
+                                        + " encrypted. It may be RSA, P-256, P-384, P-521 or Ed25519.",
+                                "required with `chain`")
+                        .required("key", ValueTypes.SECRET, NOWHERE),
+                fields.about("An OCSP response in DER, or in base64 if it is in a"
+                                + " variable. It is stapled while it is valid.")
+                        .value("ocsp", ValueTypes.SECRET));
     }
 
     /** Reads {@code acme} of a certificate. */
@@ -57,20 +72,47 @@ final class CertificateReader {
         private static final URI NOWHERE = URI.create("https://nowhere.invalid/");
         private static final Pattern MAIL = Pattern.compile("mailto:[\\x21-\\x7e&&[^@,?%]]{1,64}@[A-Za-z0-9.-]{1,253}");
 
+        private static final ValueType<AcmeKey> KEY = ValueType.of(
+                        AcmeReader::key,
+                        "ec or rsa",
+                        new Syntax.Words(List.of("ec", "rsa")),
+                        new Syntax.Text("", "[Ee][Cc]|[Rr][Ss][Aa]"))
+                .spelledBy(AcmeKey::word);
+
         private AcmeReader() {}
 
         static Acme read(MappingReader fields) {
+            Challenge usual = fields.has("dns") ? Challenge.DNS_01 : Challenge.HTTP_01;
             Acme acme = new Acme(
-                    fields.required("directory", ServerUrls::secure, ServerUrls.SECURE, NOWHERE),
+                    fields.about("The directory of the ACME server. It needs `https`, except on"
+                                    + " loopback. By using it, you accept the server's terms of service.")
+                            .required("directory", ValueTypes.SECURE_URL, NOWHERE),
                     hosts(fields),
-                    fields.value("contact", AcmeReader::contact, CONTACT),
-                    fields.value("challenge", AcmeReader::challenge, "http-01, tls-alpn-01, dns-01 or dns-persist-01")
-                            .orElse(fields.has("dns") ? Challenge.DNS_01 : Challenge.HTTP_01),
-                    fields.value("key", AcmeReader::key, "ec or rsa").orElse(AcmeKey.EC),
-                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
-                    fields.child("external-account", "key-id and secret").map(AcmeReader::account),
-                    fields.value("profile", ValueParsers::name, "a profile of the server, e.g. shortlived"),
-                    fields.child("dns", DnsUpdatesReader.EXPECTED).map(DnsUpdatesReader::read));
+                    fields.about("The address to which the server sends its messages.")
+                            .value("contact", ValueType.matching("`mailto:ADDRESS`", MAIL, CONTACT)),
+                    fields.about(
+                                    "How the server checks that the hosts are yours. `http-01` uses"
+                                            + " port 80 of any listener without TLS, `tls-alpn-01` port 443 of"
+                                            + " any listener with TLS, and the others a DNS record.",
+                                    "`dns-01` with `dns`, otherwise `http-01`")
+                            .valueOr("challenge", ValueType.oneOf(Challenge.values(), Challenge::word), usual),
+                    fields.about("The kind of key: P-256, or RSA with 2048 bits.")
+                            .valueOr("key", KEY, AcmeKey.EC),
+                    fields.about(
+                                    "The certificate authorities with which the ACME server is verified, in PEM.",
+                                    "the system's authorities")
+                            .value("trust", ValueTypes.SECRET),
+                    fields.about("Your account at a server that requires one.")
+                            .child("external-account", "key-id and secret")
+                            .map(AcmeReader::account),
+                    fields.about(
+                                    "The kind of certificate, such as `shortlived` at Let's"
+                                            + " Encrypt. A change orders a new certificate.",
+                                    "chosen by the server")
+                            .value("profile", ValueTypes.NAME.expecting("a profile of the server, e.g. shortlived")),
+                    fields.about("How Weir writes the DNS records of the challenge.", "required with `dns-01`")
+                            .child("dns", DnsUpdatesReader.EXPECTED)
+                            .map(DnsUpdatesReader::read));
             fields.end();
             if (acme.challenge() == Challenge.DNS_01 && !fields.has("dns")) {
                 fields.missing("dns", DnsUpdatesReader.EXPECTED);
@@ -94,7 +136,9 @@ final class CertificateReader {
             if (!fields.has("hosts")) {
                 fields.missing("hosts", "a list of " + HOSTS);
             }
-            List<String> hosts = fields.words("hosts", HOSTS, AcmeReader::host);
+            List<String> hosts = fields.about("The names in the certificate, at most 100."
+                            + " [Wildcards](reference/acme.md#wildcards) need `dns-01` or `dns-persist-01`.")
+                    .words("hosts", ValueTypes.HOST.parsedBy(AcmeReader::host, HOSTS));
             Set<String> seen = new HashSet<>();
             for (String host : hosts) {
                 if (!seen.add(host)) {
@@ -115,26 +159,16 @@ final class CertificateReader {
                     .filter(host -> !host.equals("*") && !host.startsWith("[") && !ValueParsers.isV4(host));
         }
 
-        private static Optional<String> contact(String text) {
-            return ValueParsers.matching(MAIL, text);
-        }
-
-        private static Optional<Challenge> challenge(String text) {
-            return ValueParsers.oneOf(Challenge.values(), Challenge::word, text);
-        }
-
         private static Optional<AcmeKey> key(String text) {
             return ValueParsers.oneOf(AcmeKey.values(), AcmeKey::word, text.toLowerCase(Locale.ROOT));
         }
 
         private static ExternalAccount account(MappingReader fields) {
             ExternalAccount account = new ExternalAccount(
-                    fields.required("key-id", ValueParsers::nonEmptyHeaderValue, KEY_ID, "?"),
-                    fields.required(
-                            "secret",
-                            ValueParsers::secretRef,
-                            ValueParsers.SECRET,
-                            new SecretRef(SecretRef.Kind.FILE, "nowhere")));
+                    fields.about("The key id that the server's operator gave you.")
+                            .required("key-id", ValueTypes.ASCII.expecting(KEY_ID), "?"),
+                    fields.about("The account's MAC key in base64url.")
+                            .required("secret", ValueTypes.SECRET, new SecretRef(SecretRef.Kind.FILE, "nowhere")));
             fields.end();
             return account;
         }

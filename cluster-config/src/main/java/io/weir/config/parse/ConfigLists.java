@@ -62,17 +62,27 @@ final class ConfigLists implements ListItemSink {
         this.guard = guard;
         this.before = before;
         this.leftOut = leftOut;
-        listeners = list("listeners", ListenerReader::read);
-        upstreams = list("upstreams", UpstreamReader::read);
-        policies = list("policies", ConfigLists::readPolicy);
-        apis = list("apis", ApiReader::read);
-        routes = list("routes", fields -> RouteReader.read(fields, targets::add));
-        consumers = list("consumers", ConsumerReader::read);
-        certificates = list("certificates", CertificateReader::read);
+        listeners = list("listeners", "The addresses on which the gateway accepts connections.", ListenerReader::read);
+        upstreams = list("upstreams", "Groups of backends that serve the same requests.", UpstreamReader::read);
+        policies = list(
+                "policies",
+                "Named rules, such as authentication and limits, that routes refer to.",
+                ConfigLists::readPolicy);
+        apis = list("apis", "APIs whose versions are served side by side.", ApiReader::read);
+        routes = list(
+                "routes",
+                "The rules that say which requests go where.",
+                fields -> RouteReader.read(fields, targets::add));
+        consumers =
+                list("consumers", "The callers that the gateway knows, with their credentials.", ConsumerReader::read);
+        certificates = list(
+                "certificates",
+                "The certificates of listeners, and those that Weir presents to backends.",
+                CertificateReader::read);
     }
 
-    private <T> Items<T> list(String field, Function<MappingReader, @Nullable T> read) {
-        Items<T> items = new Items<>(read);
+    private <T> Items<T> list(String field, String meaning, Function<MappingReader, @Nullable T> read) {
+        Items<T> items = new Items<>(meaning, read);
         all.put(field, items);
         return items;
     }
@@ -167,7 +177,12 @@ final class ConfigLists implements ListItemSink {
 
     /** Reads one of {@code policies}. Null if it is not a valid policy. */
     private static @Nullable Policy readPolicy(MappingReader fields) {
-        String name = fields.reading().names().declare(NameRegistry.Kind.POLICY, fields);
+        String name = fields.reading()
+                .names()
+                .declare(
+                        NameRegistry.Kind.POLICY,
+                        fields.about("The name by which routes, APIs and listeners refer to the policy."
+                                + " Beside it, a policy has exactly one of the other fields."));
         List<Optional<? extends Policy>> read = PolicyKind.where(false).stream()
                 .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
                 .toList();
@@ -188,13 +203,15 @@ final class ConfigLists implements ListItemSink {
     }
 
     final class Items<T> {
+        final String meaning;
         final List<T> items = new ArrayList<>();
         private final List<T> reused = new ArrayList<>();
         private final Function<MappingReader, @Nullable T> read;
         private ListOffsets.Collector starts = new ListOffsets.Collector();
 
         /** @param read returns null for an invalid item that has no placeholder */
-        Items(Function<MappingReader, @Nullable T> read) {
+        Items(String meaning, Function<MappingReader, @Nullable T> read) {
+            this.meaning = meaning;
             this.read = read;
         }
 

@@ -45,14 +45,17 @@ public record ConfigLocation(Position at, ConfigPath path) {
 
         @Override
         public String toString() {
+            return appendTo(new StringBuilder(64)).toString();
+        }
+
+        private StringBuilder appendTo(StringBuilder text) {
             if (parent == null) {
-                return "";
+                return text;
             }
-            String before = parent.toString();
-            if (index >= 0) {
-                return before + "[" + index + "]";
-            }
-            return before.isEmpty() ? name : before + "." + name;
+            parent.appendTo(text);
+            return index >= 0
+                    ? text.append('[').append(index).append(']')
+                    : text.append(text.isEmpty() ? "" : ".").append(name);
         }
     }
 }

@@ -102,8 +102,9 @@ public final class ConfigReader {
 
     private static MappingReader root(ReadContext reading, SyntaxNode tree, ConfigLists lists) {
         MappingReader fields = MappingReader.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
-        fields.required("weir", text -> ValueParsers.integer(text, 1, 1), VERSION, 1);
-        lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {
+        fields.about("The version of the configuration format.")
+                .required("weir", ValueType.integer(1, 1).expecting(VERSION), 1);
+        lists.all.forEach((field, list) -> fields.about(list.meaning).items(field, "mappings", (item, path) -> {
             list.take(item, path); // not streamed, because the list is an alias
             return list;
         }));
@@ -113,6 +114,7 @@ public final class ConfigReader {
     /** @param roots of all parts, {@code main} first */
     private static GatewayConfig document(ReadContext reading, List<MappingReader> roots, ConfigLists lists) {
         Defaults defaults = roots.get(0)
+                .about("Settings for the whole gateway. Only the part `main` may have them.")
                 .child("defaults", "a mapping such as { authorize: deny }")
                 .map(ConfigReader::readDefaults)
                 .orElse(Defaults.NONE);
@@ -155,9 +157,13 @@ public final class ConfigReader {
     /** Reads {@code defaults}. */
     private static Defaults readDefaults(MappingReader fields) {
         Defaults defaults = new Defaults(
-                fields.value("authorize", ValueParsers.either("deny", "allow"), "allow or deny")
-                        .orElse(false),
-                PathHandlingReader.read(fields, false),
+                fields.about("With `deny`, routes without an `authorize` policy [return"
+                                + " 403](reference/policies/authorize.md#deny-by-default).")
+                        .valueOr("authorize", ValueType.either("deny", "allow"), false),
+                PathHandlingReader.read(
+                        fields.about("Which [spellings of a path](reference/paths.md) the backends treat as"
+                                + " equal. An upstream can override this with its own `paths`."),
+                        false),
                 ConcurrencyReader.importanceOfPlans(fields),
                 ScopeReader.ofParts(fields));
         fields.reserved("timeouts", "limits", "policies", "retry").end();

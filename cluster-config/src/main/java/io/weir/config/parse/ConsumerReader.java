@@ -66,28 +66,42 @@ final class ConsumerReader {
     }
 
     static Consumer read(MappingReader fields) {
-        String name = fields.required("name", ConsumerReader::name, NAME, "");
+        String name = fields.about("The consumer's name of at most 200 printable characters, such as"
+                        + " `zoë@example.com`. In the header `X-Consumer-Name`, `%` and"
+                        + " characters beyond ASCII are percent-encoded as UTF-8.")
+                .required("name", ValueType.text("text", ConsumerReader::name, NAME), "");
         if (!name.isEmpty()) {
             fields.reading().names().declare(NameRegistry.Kind.CONSUMER, name, fields.place("name"));
         }
-        List<String> groups = fields.words("groups", "a group's name", ValueParsers::name);
-        Optional<String> plan = fields.value("plan", ValueParsers::name, ValueParsers.NAME);
-        List<Consumer.ApiKey> keys = fields.items("api-keys", "{ sha256: HEX }", (item, path) -> {
-            return key(
-                    MappingReader.of(fields.reading(), item, path, "{ sha256: HEX }; the key itself is never stored"));
-        });
-        Optional<Consumer.Basic> basic =
-                fields.child("basic", "{ password: HASH }").map(child -> basic(child, name));
+        List<String> groups = fields.about("The groups that `authorize` rules can refer to.")
+                .words("groups", ValueTypes.NAME.expecting("a group's name"));
+        Optional<String> plan = fields.about("The consumer's plan, which rules and limits can refer to.")
+                .value("plan", ValueTypes.NAME);
+        List<Consumer.ApiKey> keys = fields.about("The consumer's API keys. Only their hashes are stored.")
+                .items("api-keys", "{ sha256: HEX }", (item, path) -> {
+                    return key(MappingReader.of(
+                            fields.reading(), item, path, "{ sha256: HEX }; the key itself is never stored"));
+                });
+        Optional<Consumer.Basic> basic = fields.about("A user name and a password for basic authentication.")
+                .child("basic", "{ password: HASH }")
+                .map(child -> basic(child, name));
         List<Consumer.TokenSubject> tokens = tokenSubjects(fields);
-        List<String> certificates = fields.words("certificates", CERTIFICATE, text -> ValueParsers.headerValue(text)
-                .or(() -> printable(text)));
+        List<String> certificates = fields.about("The client certificates that identify this consumer: by a host, a"
+                        + " URI such as `spiffe://example.com/a`, an address, a"
+                        + " distinguished name such as `CN=a,O=b`, or the SHA-256 in hex.")
+                .words(
+                        "certificates",
+                        ValueType.text(
+                                "text", text -> ValueParsers.headerValue(text).or(() -> printable(text)), CERTIFICATE));
         for (String certificate : certificates) {
             fields.reading().checks().unique(CERTIFICATE_NAME, certificate, fields.place("certificates"));
         }
         List<SignatureKey> signatureKeys = signatureKeys(fields);
-        Optional<String> externalId = fields.value("external-id", ConsumerReader::name, NAME);
+        Optional<String> externalId = fields.about("The consumer's id in another system.")
+                .value("external-id", ValueType.text("text", ConsumerReader::name, NAME));
         externalId.ifPresent(id -> fields.reading().checks().unique(EXTERNAL_ID, id, fields.place("external-id")));
-        boolean disabled = fields.flag("disabled", false);
+        boolean disabled = fields.about("All requests of a disabled consumer get 401, whatever their credential.")
+                .flag("disabled", false);
         Map<String, Object> metadata = metadata(fields);
         fields.end();
         return new Consumer(
@@ -95,7 +109,10 @@ final class ConsumerReader {
     }
 
     private static Map<String, Object> metadata(MappingReader fields) {
-        SyntaxNode tree = fields.tree("metadata");
+        SyntaxNode tree = fields.about("Your own data about the consumer, of at most 2,048 characters as JSON."
+                        + " [Expressions](reference/policies/authorize.md#expressions) have it as"
+                        + " `consumer.metadata`, and templates as `{consumer.metadata.NAME}`.")
+                .tree("metadata");
         if (tree == null) {
             return Map.of();
         }
@@ -124,11 +141,19 @@ final class ConsumerReader {
     }
 
     private static Consumer.ApiKey key(MappingReader fields) {
-        String hash = fields.required("sha256", ValueParsers::sha256, HASH, "");
-        Optional<String> name = fields.value("name", ValueParsers::name, ValueParsers.NAME);
-        Optional<Instant> notBefore = fields.value("not-before", ValueParsers::instant, ValueParsers.INSTANT);
-        Optional<Instant> expires = fields.value("expires", ValueParsers::instant, ValueParsers.INSTANT);
-        List<String> scopes = RouteReader.distinct(fields, "scopes", ValueParsers.SCOPE, ValueParsers::scope);
+        String hash = fields.about("The SHA-256 of the key, as `weir hash key` prints it.")
+                .required(
+                        "sha256",
+                        ValueType.of(ValueParsers::sha256, HASH, new Syntax.Text("64 hex digits", "[0-9A-Fa-f]{64}")),
+                        "");
+        Optional<String> name = fields.about("A label for the key.").value("name", ValueTypes.NAME);
+        Optional<Instant> notBefore =
+                fields.about("The key is valid from this time on.").value("not-before", ValueTypes.INSTANT);
+        Optional<Instant> expires = fields.about("The key is valid until this time. Keys whose times"
+                        + " overlap allow a change without an interruption.")
+                .value("expires", ValueTypes.INSTANT);
+        List<String> scopes = RouteReader.distinct(
+                fields.about("The scopes of the key, for `authorize` rules."), "scopes", ValueTypes.SCOPE);
         fields.end();
         if (!hash.isEmpty()) {
             fields.reading().checks().apiKey(hash, fields.place("sha256"));
@@ -145,12 +170,17 @@ final class ConsumerReader {
     }
 
     private static Consumer.Basic basic(MappingReader fields, String consumer) {
-        String username =
-                fields.value("username", ConsumerReader::username, USERNAME).orElse(consumer);
+        String username = fields.about("The user name, without a colon.", "the consumer's name")
+                .valueOr("username", ValueType.text("text", ConsumerReader::username, USERNAME), consumer);
         if (consumer.contains(":") && !fields.has("username")) {
             fields.missing("username", USERNAME + ", because the consumer's name has a colon");
         }
-        String password = fields.required("password", PasswordHash::accept, PASSWORD, "");
+        String password = fields.about("The hash of the password, from `weir hash password` or `htpasswd -B`:"
+                        + " bcrypt with a cost of up to 15, argon2id with up to 256 MiB, or PBKDF2"
+                        + " (`$pbkdf2-sha256$i=N$SALT$HASH`, also `sha512`) with up to 5,000,000"
+                        + " iterations. The other kinds of `htpasswd` are too weak.")
+                .required(
+                        "password", ValueType.of(PasswordHash::accept, PASSWORD, new Syntax.Text("hash", "\\$.+")), "");
         fields.end();
         fields.reading().checks().unique(USER_NAME, username, fields.place("username"));
         return new Consumer.Basic(username, password);
@@ -162,20 +192,28 @@ final class ConsumerReader {
 
     /** Reads a consumer's {@code jwt}: its subject at each issuer. */
     private static List<Consumer.TokenSubject> tokenSubjects(MappingReader fields) {
-        return fields.items("jwt", TOKEN_SUBJECT, (item, path) -> {
-            MappingReader subject = MappingReader.of(fields.reading(), item, path, TOKEN_SUBJECT);
-            Consumer.TokenSubject read = new Consumer.TokenSubject(
-                    subject.required(
-                            "issuer", ValueParsers::nonEmptyHeaderValue, "the issuer, exactly as in the tokens", ""),
-                    subject.required(
-                            "subject",
-                            text -> ValueParsers.nonEmptyHeaderValue(text).or(() -> name(text)),
-                            "the subject of this consumer's tokens",
-                            ""));
-            subject.end();
-            noteSubjects(fields.reading().checks(), read, subject.place());
-            return read;
-        });
+        return fields.about("The subjects that this consumer has in the tokens of identity providers.")
+                .items("jwt", TOKEN_SUBJECT, (item, path) -> {
+                    MappingReader subject = MappingReader.of(fields.reading(), item, path, TOKEN_SUBJECT);
+                    Consumer.TokenSubject read = new Consumer.TokenSubject(
+                            subject.about("The issuer, exactly as in its tokens.")
+                                    .required(
+                                            "issuer",
+                                            ValueTypes.ASCII.expecting("the issuer, exactly as in the tokens"),
+                                            ""),
+                            subject.about("The consumer's subject at that issuer.")
+                                    .required(
+                                            "subject",
+                                            ValueType.text(
+                                                    "text",
+                                                    text -> ValueParsers.nonEmptyHeaderValue(text)
+                                                            .or(() -> name(text)),
+                                                    "the subject of this consumer's tokens"),
+                                            ""));
+                    subject.end();
+                    noteSubjects(fields.reading().checks(), read, subject.place());
+                    return read;
+                });
     }
 
     private static void noteSubjects(CrossChecks checks, Consumer.TokenSubject token, ConfigLocation place) {
@@ -186,17 +224,19 @@ final class ConsumerReader {
     private static List<SignatureKey> signatureKeys(MappingReader fields) {
         Map<String, Integer> counts = new HashMap<>();
         Set<SignatureKey> seen = new HashSet<>();
-        return fields.items("signature-keys", SIGNATURE_KEY, (item, path) -> {
-            MappingReader one = MappingReader.of(fields.reading(), item, path, SIGNATURE_KEY);
-            SignatureKey key = signatureKey(one);
-            if (counts.merge(key.id(), 1, Integer::sum) == 1) {
-                fields.reading().checks().unique(KEY_ID, key.id(), one.place("id"));
-            } else if (counts.getOrDefault(key.id(), 0) > SignatureKey.MAX_PER_ID || !seen.add(key)) {
-                one.mistake("id", "is used too often", "at most " + SignatureKey.MAX_PER_ID + " different keys");
-            }
-            seen.add(key);
-            return key;
-        });
+        return fields.about("The keys with which the consumer signs requests.")
+                .items("signature-keys", SIGNATURE_KEY, (item, path) -> {
+                    MappingReader one = MappingReader.of(fields.reading(), item, path, SIGNATURE_KEY);
+                    SignatureKey key = signatureKey(one);
+                    if (counts.merge(key.id(), 1, Integer::sum) == 1) {
+                        fields.reading().checks().unique(KEY_ID, key.id(), one.place("id"));
+                    } else if (counts.getOrDefault(key.id(), 0) > SignatureKey.MAX_PER_ID || !seen.add(key)) {
+                        one.mistake(
+                                "id", "is used too often", "at most " + SignatureKey.MAX_PER_ID + " different keys");
+                    }
+                    seen.add(key);
+                    return key;
+                });
     }
 
     private static Optional<SecretRef> publicKey(String text) {
@@ -206,12 +246,26 @@ final class ConsumerReader {
     }
 
     private static SignatureKey signatureKey(MappingReader fields) {
-        String id = fields.required("id", SignatureReader::quotable, KEY_ID_TEXT, "");
-        SignatureAlgorithm algorithm =
-                fields.required("algorithm", SignatureAlgorithm::of, ALGORITHM, SignatureAlgorithm.ED25519);
-        Optional<SecretRef> shared = CredentialReader.secret(fields);
-        Optional<SecretRef> published = fields.value(
-                "public-key", ConsumerReader::publicKey, ValueParsers.SECRET + ", or the PEM text of a public key");
+        String id = fields.about("The `keyid` or `username` in signed requests. Up"
+                        + " to four keys of a consumer may share it.")
+                .required("id", ValueType.text("text", SignatureReader::quotable, KEY_ID_TEXT), "");
+        SignatureAlgorithm algorithm = fields.about("The only algorithm that is accepted with this key.")
+                .required(
+                        "algorithm",
+                        ValueType.oneOf(SignatureAlgorithm.values(), SignatureAlgorithm::word)
+                                .expecting(ALGORITHM),
+                        SignatureAlgorithm.ED25519);
+        Optional<SecretRef> shared = CredentialReader.secret(
+                fields.about("The shared secret of an HMAC key, of at least 32 bytes.", "required for HMAC"));
+        Optional<SecretRef> published = fields.about(
+                        "A public key or a certificate in PEM. An RSA key needs at least 2048 bits.",
+                        "required except for HMAC")
+                .value(
+                        "public-key",
+                        ValueType.text(
+                                "`file:PATH`, `env:NAME`, or the text itself",
+                                ConsumerReader::publicKey,
+                                ValueParsers.SECRET + ", or the PEM text of a public key"));
         String wanted = algorithm.isShared() ? "secret" : "public-key";
         String other = algorithm.isShared() ? "public-key" : "secret";
         if (fields.has(other)) {
@@ -219,9 +273,12 @@ final class ConsumerReader {
         } else if (!fields.has(wanted)) {
             fields.missing(wanted, ValueParsers.SECRET);
         }
-        Optional<Instant> notBefore = fields.value("not-before", ValueParsers::instant, ValueParsers.INSTANT);
-        Optional<Instant> expires = fields.value("expires", ValueParsers::instant, ValueParsers.INSTANT);
-        List<String> scopes = RouteReader.distinct(fields, "scopes", ValueParsers.SCOPE, ValueParsers::scope);
+        Optional<Instant> notBefore =
+                fields.about("The key is valid from this time on.").value("not-before", ValueTypes.INSTANT);
+        Optional<Instant> expires =
+                fields.about("The key is valid until this time.").value("expires", ValueTypes.INSTANT);
+        List<String> scopes = RouteReader.distinct(
+                fields.about("The scopes of the key, for `authorize` rules."), "scopes", ValueTypes.SCOPE);
         fields.end();
         ConsumerReader.checkOrder(fields, notBefore, expires);
         return new SignatureKey(id, algorithm, shared.or(() -> published).orElse(NOTHING), notBefore, expires, scopes);

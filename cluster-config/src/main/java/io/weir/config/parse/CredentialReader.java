@@ -4,7 +4,6 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.Hmac;
 import io.weir.config.model.Credential.Replay;
 import io.weir.config.model.Credential.Signature;
-import io.weir.config.model.EnumNames;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.parse.ReadContext.NameRegistry;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Reads one credential of {@code authenticate}: a mapping with one field, whose name is the kind. */
@@ -23,28 +21,75 @@ final class CredentialReader {
     /** The expected form of an any-of or all-of item. */
     static final String EXPECTED = "a mapping such as { api-key: { header: X-Api-Key } }";
 
-    private static final String BY = "san-dns, san-uri, san-email, subject, subject-cn or fingerprint";
     private static final String HMAC_HEADER = "request-line or a header name in lower case";
-    private static final String HMAC_ALGORITHM = "hmac-sha256, hmac-sha384 or hmac-sha512";
 
     /** The reader of one kind. It ends the fields itself and returns empty after an error. */
-    private record Kind(String expected, Function<MappingReader, Optional<Credential>> read) {}
+    private record Kind(String meaning, String expected, Function<MappingReader, Optional<Credential>> read) {}
+
+    static final ValueType<Credential.ClientAuth> CLIENT_AUTH =
+            ValueType.oneOf(Credential.ClientAuth.values(), Credential.ClientAuth::word);
 
     private static final Map<String, Kind> KINDS = new LinkedHashMap<>();
 
     static {
         KINDS.put(
                 "api-key",
-                new Kind("{ header: NAME }, { query: NAME } or { cookie: NAME }", CredentialReader::apiKeyPlace));
-        KINDS.put("basic", new Kind("{} or { realm: TEXT }", CredentialReader::basic));
-        KINDS.put("jwt", new Kind("a mapping such as { issuer: https://id.example.com }", JwtReader::read));
-        KINDS.put("introspection", new Kind(IntrospectionReader.EXPECTED, IntrospectionReader::read));
-        KINDS.put("forward-auth", new Kind("{ url: URL }", ForwardAuthReader::read));
-        KINDS.put("oidc", new Kind("a mapping with issuer, client-id and client-secret", OidcReader::read));
-        KINDS.put("mtls", new Kind("{ by: san-uri }", CredentialReader::mtls));
-        KINDS.put("signature", new Kind("{} or a mapping such as { max-age: 1m }", SignatureReader::read));
-        KINDS.put("hmac", new Kind("{} or a mapping such as { clock-skew: 1m }", CredentialReader::hmac));
-        KINDS.put("anonymous", new Kind("{ consumer: NAME } or {}", CredentialReader::anonymous));
+                new Kind(
+                        "An API key of a [consumer](reference/consumers.md).",
+                        "{ header: NAME }, { query: NAME } or { cookie: NAME }",
+                        CredentialReader::apiKeyPlace));
+        KINDS.put(
+                "basic",
+                new Kind(
+                        "A consumer's user name and password (RFC 7617).",
+                        "{} or { realm: TEXT }",
+                        CredentialReader::basic));
+        KINDS.put(
+                "jwt",
+                new Kind(
+                        "A signed token (RFC 7519).",
+                        "a mapping such as { issuer: https://id.example.com }",
+                        JwtReader::read));
+        KINDS.put(
+                "introspection",
+                new Kind(
+                        "A token that its issuer checks (RFC 7662).",
+                        IntrospectionReader.EXPECTED,
+                        IntrospectionReader::read));
+        KINDS.put(
+                "forward-auth",
+                new Kind("Another server decides about each request.", "{ url: URL }", ForwardAuthReader::read));
+        KINDS.put(
+                "oidc",
+                new Kind(
+                        "A login for people with browsers (OpenID Connect).",
+                        "a mapping with issuer, client-id and client-secret",
+                        OidcReader::read));
+        KINDS.put(
+                "mtls",
+                new Kind(
+                        "The client certificate, which the [listener](reference/listeners.md#tls) has verified.",
+                        "{ by: san-uri }",
+                        CredentialReader::mtls));
+        KINDS.put(
+                "signature",
+                new Kind(
+                        "A signed request (RFC 9421).",
+                        "{} or a mapping such as { max-age: 1m }",
+                        SignatureReader::read));
+        KINDS.put(
+                "hmac",
+                new Kind(
+                        "A request that is signed with a shared secret, as in Kong and draft-cavage.",
+                        "{} or a mapping such as { clock-skew: 1m }",
+                        CredentialReader::hmac));
+        KINDS.put(
+                "anonymous",
+                new Kind(
+                        "Accepts requests without credentials. Invalid credentials still get"
+                                + " 401. It can only be the last item of the outermost `any-of`.",
+                        "{ consumer: NAME } or {}",
+                        CredentialReader::anonymous));
     }
 
     private CredentialReader() {}
@@ -53,7 +98,8 @@ final class CredentialReader {
         Optional<Credential> found = Optional.empty();
         int count = 0;
         for (Map.Entry<String, Kind> kind : KINDS.entrySet()) {
-            Optional<MappingReader> child = fields.child(kind.getKey(), kind.getValue().expected);
+            Optional<MappingReader> child =
+                    fields.about(kind.getValue().meaning).child(kind.getKey(), kind.getValue().expected);
             if (child.isPresent()) {
                 found = kind.getValue().read.apply(child.get());
                 count++;
@@ -68,20 +114,30 @@ final class CredentialReader {
     }
 
     private static Optional<Credential> mtls(MappingReader fields) {
-        Credential.By by = fields.required("by", CredentialReader::by, BY, Credential.By.FINGERPRINT);
+        Credential.By by = fields.about("The part of the certificate that is compared with the consumers'"
+                        + " `certificates`. With `subject-cn`, the common name may also be a"
+                        + " consumer's name. A certificate that matches several consumers is rejected.")
+                .required("by", ValueType.oneOf(Credential.By.values()), Credential.By.FINGERPRINT);
         fields.end();
         return Optional.of(new Credential.Mtls(by));
     }
 
-    private static Optional<Credential.By> by(String text) {
-        return ValueParsers.oneOf(Credential.By.values(), EnumNames::of, text);
-    }
-
     private static Optional<Credential> basic(MappingReader fields) {
-        String realm = fields.value("realm", CredentialReader::realm, "printable ASCII text without \" and \\")
-                .orElse(Credential.Basic.REALM);
-        Optional<String> users =
-                fields.value("users", ValueParsers::fileOrSecret, "file:PATH of a file of htpasswd -B");
+        String realm = fields.about("The realm that browsers show when they ask for the password.")
+                .valueOr(
+                        "realm",
+                        ValueType.text("text", CredentialReader::realm, "printable ASCII text without \" and \\"),
+                        Credential.Basic.REALM);
+        Optional<String> users = fields.about("A file of `htpasswd -B` with further users, of up to 1 MiB, which"
+                        + " each node [watches](reference/files.md). It may have apr1 hashes"
+                        + " too, but those are quickly guessed. A user with the name of a"
+                        + " consumer is that consumer, and the others have no groups.")
+                .value(
+                        "users",
+                        ValueType.of(
+                                ValueParsers::fileOrSecret,
+                                "file:PATH of a file of htpasswd -B",
+                                new Syntax.Text("`file:PATH`", "(?:file|secret):[\\s\\S]+")));
         fields.end();
         return Optional.of(new Credential.Basic(realm, users));
     }
@@ -91,7 +147,8 @@ final class CredentialReader {
     }
 
     private static Optional<Credential> anonymous(MappingReader fields) {
-        Optional<String> consumer = fields.value("consumer", ConsumerReader::name, ConsumerReader.NAME);
+        Optional<String> consumer = fields.about("Requests without credentials count as those of this consumer.")
+                .value("consumer", ValueType.text("text", ConsumerReader::name, ConsumerReader.NAME));
         consumer.ifPresent(
                 name -> fields.reading().names().use(NameRegistry.Kind.CONSUMER, name, fields.place("consumer")));
         fields.end();
@@ -101,13 +158,19 @@ final class CredentialReader {
     /** Reads the location of an API key. */
     private static Optional<Credential> apiKeyPlace(MappingReader fields) {
         List<Credential> places = new ArrayList<>();
-        Optional<String> scheme =
-                fields.value("scheme", ValueParsers::headerName, "a word that precedes the key, e.g. Token");
-        fields.value("header", ValueParsers::headerName, ValueParsers.FIELD)
+        Optional<String> scheme = fields.about(
+                        "A word that precedes the key in `header`, as in `Authorization: Token KEY`.")
+                .value(
+                        "scheme",
+                        ValueType.matching("word", ValueParsers.TOKEN, "a word that precedes the key, e.g. Token"));
+        fields.about("The header that has the key. Use exactly one of `header`, `query` and `cookie`.")
+                .value("header", ValueTypes.HEADER)
                 .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.HEADER, name, scheme)));
-        fields.value("query", ValueParsers::queryName, "a query parameter's name")
+        fields.about("The query parameter that has the key.")
+                .value("query", ValueTypes.QUERY_NAME)
                 .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.QUERY, name, Optional.empty())));
-        fields.value("cookie", ValueParsers::headerName, "a cookie's name")
+        fields.about("The cookie that has the key.")
+                .value("cookie", ValueTypes.COOKIE)
                 .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.COOKIE, name, Optional.empty())));
         fields.end();
         long asked = List.of("header", "query", "cookie").stream()
@@ -125,25 +188,28 @@ final class CredentialReader {
     /** Reads a policy's {@code hmac}. */
     private static Optional<Credential> hmac(MappingReader fields) {
         Hmac hmac = new Hmac(
-                SignatureReader.listed(fields, "headers", HMAC_HEADER, SignatureReader::fieldName, Hmac.HEADERS),
                 SignatureReader.listed(
-                        fields, "algorithms", HMAC_ALGORITHM, CredentialReader::hmacAlgorithm, Hmac.ALGORITHMS),
-                fields.value("clock-skew", SignatureReader::age, "a duration from 1s to 24h")
-                        .orElse(Hmac.CLOCK_SKEW),
-                fields.value("replay", CredentialReader::hmacReplay, "allow or refuse")
-                        .orElse(Replay.ALLOW),
-                fields.value("body", SignatureReader::body, SignatureReader.BODY)
-                        .orElse(Signature.MAX_BODY_BYTES));
+                        fields.about("What must be signed besides `date` or `x-date`: headers in lower"
+                                + " case, and `request-line`. `digest` is required only for requests"
+                                + " with a body, and `content-digest` is accepted in its place."),
+                        "headers",
+                        ValueType.text("name in lower case", SignatureReader::fieldName, HMAC_HEADER),
+                        Hmac.HEADERS),
+                SignatureReader.listed(
+                        fields.about("The accepted algorithms."),
+                        "algorithms",
+                        ValueType.oneOf(Hmac.ALGORITHMS, SignatureAlgorithm::word),
+                        Hmac.ALGORITHMS),
+                fields.about("How far the signed date may be from the node's clock.")
+                        .valueOr("clock-skew", SignatureReader.AGE, Hmac.CLOCK_SKEW),
+                fields.about("With `refuse`, a signature is accepted only once, over all nodes."
+                                + " Two equal requests within a second then count as one.")
+                        .valueOr("replay", ValueType.oneOf(new Replay[] {Replay.ALLOW, Replay.REFUSE}), Replay.ALLOW),
+                fields.about("The largest body whose `Digest` (SHA-256 or"
+                                + " SHA-512) or `Content-Digest` is checked.")
+                        .valueOr("body", SignatureReader.BODY, Signature.MAX_BODY_BYTES));
         fields.end();
         return Optional.of(hmac);
-    }
-
-    private static Optional<Replay> hmacReplay(String text) {
-        return SignatureReader.replay(text, List.of(Replay.ALLOW, Replay.REFUSE));
-    }
-
-    private static Optional<SignatureAlgorithm> hmacAlgorithm(String text) {
-        return SignatureAlgorithm.of(text).filter(SignatureAlgorithm::isShared);
     }
 
     /** Reads {@code forward-auth} of a policy. */
@@ -156,27 +222,55 @@ final class CredentialReader {
         private ForwardAuthReader() {}
 
         static Optional<Credential> read(MappingReader fields) {
-            List<String> asked = fields.words(
-                    "copy-request-headers",
-                    FIELDS,
-                    text -> text.equals(Credential.ForwardAuth.ALL) ? Optional.of(text) : field(text));
             Credential read = new Credential.ForwardAuth(
-                    fields.required("url", ServerUrls::any, ServerUrls.ANY, NOWHERE),
-                    fields.has("copy-request-headers") ? asked : REQUEST_FIELDS,
-                    fields.words("copy-response-headers", FIELDS, HeaderEditTarget::addableHeader),
-                    fields.value("consumer-header", ForwardAuthReader::field, ValueParsers.FIELD),
-                    fields.value("timeout", IntrospectionReader::timeout, IntrospectionReader.TIMEOUTS)
-                            .orElse(TIMEOUT),
-                    fields.value("when-down", ValueParsers.either("allow", "deny"), "deny or allow")
-                            .orElse(false),
-                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
-                    fields.value(
-                            "login",
-                            ForwardAuthReader::login,
-                            "a path or an http(s) URL, whose query may contain {url} or {uri}"),
-                    fields.flag("original-url", false),
-                    fields.words("client-response-headers", FIELDS, HeaderEditTarget::addableHeader),
-                    fields.flag("verify", true));
+                    fields.about("The server that decides. It gets a `GET` with"
+                                    + " `X-Forwarded-Method`, `-Uri`, `-Host`, `-Proto` and `-For`.")
+                            .required("url", ValueTypes.URL, NOWHERE),
+                    fields.about("The headers of the request that are sent to the server. `\"*\"`"
+                                    + " stands for all except those of the connection and the body."
+                                    + " `Authorization` is then not forwarded to the backend.")
+                            .wordsOr(
+                                    "copy-request-headers",
+                                    ValueTypes.HEADER.parsedBy(
+                                            text -> text.equals(Credential.ForwardAuth.ALL)
+                                                    ? Optional.of(text)
+                                                    : field(text),
+                                            FIELDS),
+                                    REQUEST_FIELDS),
+                    fields.about("The headers of the server's response that are sent to the backend. They are"
+                                    + " removed from client requests on all routes, unless the server gets them.")
+                            .words("copy-response-headers", ValueTypes.ADDABLE_HEADER.expecting(FIELDS)),
+                    fields.about("The header of the server's response that has the consumer's name.")
+                            .value(
+                                    "consumer-header",
+                                    ValueTypes.HEADER.parsedBy(ForwardAuthReader::field, ValueParsers.FIELD)),
+                    fields.about("How long the server may take.")
+                            .valueOr("timeout", IntrospectionReader.TIMEOUTS, TIMEOUT),
+                    fields.about("What happens if the server gives no decision: the client gets"
+                                    + " 503, or the request is accepted without a consumer.")
+                            .valueOr("when-down", ValueType.either("allow", "deny"), false),
+                    fields.about(
+                                    "The certificate authorities with which the server is verified, in PEM.",
+                                    "the system's authorities")
+                            .value("trust", ValueTypes.SECRET),
+                    fields.about("After a 401 of the server, the client gets a 302 to this place. In its"
+                                    + " query, `{url}` stands for the escaped URL of the request, and `{uri}`"
+                                    + " for its path and query: `https://login.example.com/?rd={url}`.")
+                            .value(
+                                    "login",
+                                    ValueType.text(
+                                            "path or URL",
+                                            ForwardAuthReader::login,
+                                            "a path or an http(s) URL, whose query may contain {url} or {uri}")),
+                    fields.about("The server also gets `X-Original-URL`, `-URI`, `-Method`,"
+                                    + " `X-Auth-Request-Redirect` and `X-Real-IP`, as servers that are set up for"
+                                    + " nginx expect.")
+                            .flag("original-url", false),
+                    fields.about("The headers of a 2xx response of the server that are sent to the"
+                                    + " client, such as `Set-Cookie` for a renewed session.")
+                            .words("client-response-headers", ValueTypes.ADDABLE_HEADER.expecting(FIELDS)),
+                    fields.about("With `false`, every certificate of the server is accepted.")
+                            .flag("verify", true));
             if (fields.has("trust") && !fields.flag("verify", true)) {
                 fields.mistake("trust", "has no effect with verify: false", "one of the two");
             }
@@ -207,7 +301,7 @@ final class CredentialReader {
         static final String EXPECTED = "a mapping with endpoint, client-id and client-secret";
         static final Duration CACHE = Duration.ofSeconds(60);
         static final Duration TIMEOUT = Duration.ofSeconds(3);
-        static final String TIMEOUTS = "a duration from 100ms to 4s";
+
         private static final Duration MAX_CACHE = Duration.ofHours(1);
         private static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
         /** An exchange waits for 5 s at most. */
@@ -216,61 +310,63 @@ final class CredentialReader {
         private static final URI NOWHERE = URI.create("https://nowhere.invalid/");
         private static final SecretRef NOTHING = new SecretRef(SecretRef.Kind.ENV, "NOTHING");
 
+        static final ValueType<Duration> TIMEOUTS = ValueType.duration(MIN_TIMEOUT, MAX_TIMEOUT);
+
         private IntrospectionReader() {}
 
         static Optional<Credential> read(MappingReader fields) {
             Credential read = new Credential.Introspection(
-                    fields.required("endpoint", ServerUrls::secure, ServerUrls.SECURE, NOWHERE),
-                    fields.required(
-                            "client-id",
-                            ValueParsers::nonEmptyHeaderValue,
-                            "the gateway's client id at the provider",
-                            ""),
-                    fields.required("client-secret", ValueParsers::secretRef, ValueParsers.SECRET, NOTHING),
-                    clientAuth(fields).orElse(Credential.ClientAuth.CLIENT_SECRET_BASIC),
-                    fields.value("issuer", ValueParsers::nonEmptyHeaderValue, "the issuer exactly as in its responses"),
-                    fields.oneOrMore("audience", JwtReader.AUDIENCE, ValueParsers::nonEmptyHeaderValue),
+                    fields.about("The issuer's introspection endpoint. It needs `https`, except on loopback.")
+                            .required("endpoint", ValueTypes.SECURE_URL, NOWHERE),
+                    fields.about("The gateway's client id at the issuer.")
+                            .required(
+                                    "client-id",
+                                    ValueTypes.ASCII.expecting("the gateway's client id at the provider"),
+                                    ""),
+                    fields.about("The gateway's client secret. It is read again for each call.")
+                            .required("client-secret", ValueTypes.SECRET, NOTHING),
+                    clientAuthOrBasic(fields),
+                    fields.about(
+                                    "The value that `iss` must have if the response contains"
+                                            + " it. It is also the issuer in `consumers[].jwt`.",
+                                    "not checked")
+                            .value("issuer", ValueTypes.ASCII.expecting("the issuer exactly as in its responses")),
+                    fields.about("One of these must be in the token's `aud`.", "not checked")
+                            .oneOrMore("audience", ValueTypes.ASCII.expecting(JwtReader.AUDIENCE)),
                     JwtReader.requiredClaims(fields),
-                    fields.value("cache", IntrospectionReader::cache, "a duration of at most 1h")
-                            .orElse(CACHE),
-                    fields.value("timeout", IntrospectionReader::timeout, TIMEOUTS)
-                            .orElse(TIMEOUT),
-                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
-                    fields.child("from", JwtReader.FROM).flatMap(JwtReader::place),
+                    fields.about("How long a result is used, at most until the token expires. A"
+                                    + " token that the issuer revokes stays valid for this time."
+                                    + " With `0`, the issuer is asked for each request.")
+                            .valueOr("cache", ValueType.duration(Duration.ZERO, MAX_CACHE), CACHE),
+                    fields.about("The request gets 503 if the issuer has given no valid response after this time.")
+                            .valueOr("timeout", TIMEOUTS, TIMEOUT),
+                    fields.about(
+                                    "The certificate authorities with which the issuer is verified, in PEM.",
+                                    "the system's authorities")
+                            .value("trust", ValueTypes.SECRET),
+                    fields.about("Where the token is.", "`Authorization: Bearer`")
+                            .child("from", JwtReader.FROM)
+                            .flatMap(JwtReader::place),
                     JwtReader.mapping(fields));
             fields.end();
             return Optional.of(read);
         }
-
-        private static Optional<Duration> cache(String text) {
-            return Units.duration(text).filter(time -> time.compareTo(MAX_CACHE) <= 0);
-        }
-
-        static Optional<Duration> timeout(String text) {
-            return Units.duration(text)
-                    .filter(time -> time.compareTo(MIN_TIMEOUT) >= 0 && time.compareTo(MAX_TIMEOUT) <= 0);
-        }
     }
 
-    /** Reads the reference to a shared secret, and the {@code encoding} beside it. */
+    /** Reads the reference to a shared secret, and the {@code encoding} beside it. The caller says what the secret means. */
     static Optional<SecretRef> secret(MappingReader fields) {
-        boolean base64 = fields.value(
-                        "encoding",
-                        text -> Optional.of(text).filter(Set.of("raw", "base64")::contains),
-                        "raw or base64")
-                .filter("base64"::equals)
-                .isPresent();
+        Optional<SecretRef> secret = fields.value("secret", ValueTypes.SECRET);
+        boolean base64 = fields.about("How `secret` is written. `raw` is any bytes, and line ends are removed"
+                        + " only from the end of UTF-8 text. `base64` also reads base64url.")
+                .valueOr("encoding", ValueType.either("base64", "raw"), false);
         if (base64 && !fields.has("secret")) {
             fields.mistake("encoding", "has no effect here", "encoding only with secret");
         }
-        return fields.value("secret", ValueParsers::secretRef, ValueParsers.SECRET)
-                .map(ref -> new SecretRef(ref.kind(), ref.name(), base64));
+        return secret.map(ref -> new SecretRef(ref.kind(), ref.name(), base64));
     }
 
-    static Optional<Credential.ClientAuth> clientAuth(MappingReader fields) {
-        return fields.value(
-                "client-auth",
-                text -> ValueParsers.oneOf(Credential.ClientAuth.values(), Credential.ClientAuth::word, text),
-                "client_secret_basic or client_secret_post");
+    static Credential.ClientAuth clientAuthOrBasic(MappingReader fields) {
+        return fields.about("How the client secret is sent.")
+                .valueOr("client-auth", CLIENT_AUTH, Credential.ClientAuth.CLIENT_SECRET_BASIC);
     }
 }

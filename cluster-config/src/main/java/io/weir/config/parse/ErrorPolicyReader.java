@@ -19,20 +19,29 @@ public final class ErrorPolicyReader {
             Pattern.compile("\\{((?:request|response|client|consumer)\\.[\\w.-]+)}");
 
     public static final PolicyKind<Policy.Errors> ERRORS = PolicyKind.of(
-            "errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE);
+                    "errors",
+                    Policy.Errors.class,
+                    "a mapping with pages",
+                    ErrorPolicyReader::errors,
+                    Rule.ONCE_PER_ROUTE)
+            .about("Sends your own error pages. Listeners can have it too.");
 
     public static final PolicyKind<Policy.Maintenance> MAINTENANCE = PolicyKind.of(
-            "maintenance",
-            Policy.Maintenance.class,
-            "a mapping such as { allow: [10.0.0.0/8] }, or {}",
-            ErrorPolicyReader::maintenance,
-            Rule.GUARDS,
-            Rule.ONLY_LIMITS);
+                    "maintenance",
+                    Policy.Maintenance.class,
+                    "a mapping such as { allow: [10.0.0.0/8] }, or {}",
+                    ErrorPolicyReader::maintenance,
+                    Rule.GUARDS,
+                    Rule.ONLY_LIMITS)
+            .about("Responds with 503, except to some addresses. Listeners can have it too.");
 
     private ErrorPolicyReader() {}
 
     static Policy.Errors errors(String name, MappingReader fields) {
-        List<Page> pages = fields.items("pages", "pages", (item, at) -> page(fields.item(item, at, PAGE)));
+        List<Page> pages = fields.about("The pages that replace error responses. [Which page is"
+                        + " used](reference/policies/errors.md#which-page-is-used)"
+                        + " depends on the error and on what the client accepts.")
+                .items("pages", "pages", (item, at) -> page(fields.item(item, at, PAGE)));
         if (!fields.has("pages") || fields.isEmptyList("pages")) {
             fields.missing("pages", "a list with " + PAGE);
         }
@@ -41,15 +50,33 @@ public final class ErrorPolicyReader {
     }
 
     private static Page page(MappingReader fields) {
-        List<Statuses> statuses = fields.oneOrMore(
-                "status", STATUS, text -> RewriteReader.statuses(text).filter(range -> range.from() >= 400));
+        List<Statuses> statuses = fields.about(
+                        "The statuses for which the page is sent, such as `404` or `5xx`.", "400 to 599")
+                .oneOrMore(
+                        "status",
+                        ValueType.of(
+                                text -> RewriteReader.statuses(text).filter(range -> range.from() >= 400),
+                                STATUS,
+                                new Syntax.WholeNumber(400, 599),
+                                new Syntax.Words(List.of("4xx", "5xx"))));
         Page page = new Page(
                 statuses.isEmpty() ? List.of(new Statuses(400, 599)) : statuses,
-                fields.oneOrMore("problem", "a problem type such as no-endpoint", ValueParsers::name),
-                fields.value("type", ErrorPolicyReader::type, "a media type such as text/html, in UTF-8")
-                        .orElse("text/html; charset=utf-8"),
-                fields.required("body", ErrorPolicyReader::body, BODY, ""),
-                fields.flag("backend", false));
+                fields.about("The [problem types](reference/errors.md) for which the page is sent.", "every type")
+                        .oneOrMore("problem", ValueTypes.NAME.expecting("a problem type such as no-endpoint")),
+                fields.about("The page's media type. The page is sent in UTF-8.", "`text/html`")
+                        .valueOr(
+                                "type",
+                                ValueType.text(
+                                        "media type",
+                                        ErrorPolicyReader::type,
+                                        "a media type such as text/html, in UTF-8"),
+                                "text/html; charset=utf-8"),
+                fields.about("The page, of at most 256 KiB. Each node"
+                                + " [watches](reference/files.md) a file for changes.")
+                        .required("body", ValueType.text("text, or `file:PATH`", ErrorPolicyReader::body, BODY), ""),
+                fields.about("The page also replaces the bodies of the backends' errors."
+                                + " Headers such as `Set-Cookie` and `WWW-Authenticate` stay.")
+                        .flag("backend", false));
         if (page.backend() && !page.problems().isEmpty()) {
             fields.mistake(
                     "backend", "has no effect with problem, which only the gateway's errors have", "one of the two");
@@ -84,10 +111,14 @@ public final class ErrorPolicyReader {
     static Policy.Maintenance maintenance(String name, MappingReader fields) {
         Policy.Maintenance policy = new Policy.Maintenance(
                 name,
-                fields.flag("enabled", true),
-                fields.words("allow", AddressPolicyReader.NETWORKS, AddressPolicyReader::networks),
-                fields.duration("retry-after", Duration.ZERO, Duration.ofSeconds(1)),
-                fields.value("message", ValueParsers::any, "text").orElse(""));
+                fields.about("Whether maintenance is on, unless the admin API has switched it.")
+                        .flag("enabled", true),
+                fields.about("Clients in these networks are served as usual. A file has a list of networks.")
+                        .words("allow", AddressPolicyReader.NETWORKS),
+                fields.about("Sent to clients in `Retry-After`.")
+                        .duration("retry-after", Duration.ZERO, Duration.ofSeconds(1)),
+                fields.about("Sent to clients as the `detail` of the problem.")
+                        .valueOr("message", ValueTypes.TEXT, ""));
         fields.end();
         return policy;
     }

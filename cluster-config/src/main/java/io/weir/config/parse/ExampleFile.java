@@ -40,7 +40,7 @@ public final class ExampleFile {
                     "a list of 1 to " + MAX + " examples");
             return;
         }
-        ReadContext reading = ReadContext.of(mistakes, ReadContext.Observer.NONE);
+        ReadContext reading = ReadContext.of(mistakes, null);
         List<MappingReader> places = new ArrayList<>();
         List<Adaptation.Example> examples = new ArrayList<>();
         for (SyntaxNode item : list.items()) {

@@ -1,6 +1,5 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.SyntaxNode.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -92,17 +91,12 @@ public enum HeaderEditTarget {
     List<String> removed(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         List<String> names = new ArrayList<>();
-        fields.items("remove", NAME, (item, at) -> {
-            ConfigLocation place = new ConfigLocation(item.at(), at);
-            Optional<String> name = item instanceof Scalar scalar && !scalar.absent()
-                    ? ValueParsers.headerName(scalar.text())
-                    : Optional.empty();
-            if (name.isEmpty()) {
-                mistakes.add(place, "is " + item.kind(), NAME);
-            }
-            name.filter(known -> allows(EditKind.REMOVE, known, mistakes, place))
+        ValueType<String> type = ValueTypes.HEADER.expecting(NAME);
+        fields.about("The headers that are removed first.").items("remove", NAME, (item, at) -> {
+            fields.scalar(item, at, type)
+                    .filter(name -> allows(EditKind.REMOVE, name, mistakes, new ConfigLocation(item.at(), at)))
                     .ifPresent(names::add);
-            return name;
+            return at;
         });
         return names;
     }

@@ -15,21 +15,31 @@ import java.util.Optional;
 /** Reads {@code { set: {NAME: value}, add: {NAME: value}, remove: [NAME] }}. */
 public final class HeaderEditsReader {
     public static final PolicyKind<Policy.Headers> KIND = PolicyKind.of(
-            "headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy);
+                    "headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy)
+            .about("Sets, adds and removes headers.");
 
     private HeaderEditsReader() {}
 
     /** The policy {@code headers}. */
     static Policy.Headers policy(String name, MappingReader fields) {
-        Policy.Headers headers = new Policy.Headers(
-                name,
-                read(fields, "request", HeaderEditTarget.REQUEST),
-                read(fields, "response", HeaderEditTarget.RESPONSE));
+        Policy.Headers headers =
+                new Policy.Headers(name, ofRequests(fields, "request"), ofResponses(fields, "response"));
         fields.end();
         if (headers.request().isEmpty() && headers.response().isEmpty()) {
             fields.mistakes().add(fields.place(), "has no edits", "request or response with set, add, remove");
         }
         return headers;
+    }
+
+    static FieldEdits ofRequests(MappingReader parent, String field) {
+        return read(
+                parent.about("Changes the headers of requests before they are forwarded."),
+                field,
+                HeaderEditTarget.REQUEST);
+    }
+
+    static FieldEdits ofResponses(MappingReader parent, String field) {
+        return read(parent.about("Changes the headers of responses."), field, HeaderEditTarget.RESPONSE);
     }
 
     static FieldEdits read(MappingReader parent, String field, HeaderEditTarget head) {
@@ -42,15 +52,35 @@ public final class HeaderEditsReader {
     static FieldEdits ofProbe(MappingReader probe) {
         Map<String, HeaderSecret> secrets = new HashMap<>();
         return new FieldEdits(
-                values(probe, "headers", HeaderEditTarget.PROBE, EditKind.SET, secrets), Map.of(), List.of(), secrets);
+                values(
+                        probe.about("Headers of HTTP and gRPC probes. They can replace `User-Agent: weir-health` and"
+                                + " `Accept: */*`. A value may be a [secret](reference/policies/headers.md#secrets)."),
+                        "headers",
+                        HeaderEditTarget.PROBE,
+                        EditKind.SET,
+                        secrets),
+                Map.of(),
+                List.of(),
+                secrets);
     }
 
     private static FieldEdits edits(MappingReader fields, HeaderEditTarget head) {
         List<String> remove = head.removed(fields);
         Map<String, HeaderSecret> secrets = new HashMap<>();
         FieldEdits edits = new FieldEdits(
-                values(fields, "set", head, EditKind.SET, secrets),
-                values(fields, "add", head, EditKind.ADD, secrets),
+                values(
+                        fields.about("Headers that are set after `remove`, in place of those with the same name. In"
+                                + " requests, a value may be a [secret](reference/policies/headers.md#secrets)."),
+                        "set",
+                        head,
+                        EditKind.SET,
+                        secrets),
+                values(
+                        fields.about("Headers that are added last, beside those with the same name."),
+                        "add",
+                        head,
+                        EditKind.ADD,
+                        secrets),
                 remove,
                 secrets);
         fields.end();
@@ -106,12 +136,17 @@ public final class HeaderEditsReader {
         if (!fields.has("from")) {
             fields.missing("from", ValueParsers.SECRET);
         }
-        Optional<SecretRef> from = fields.value("from", ValueParsers::secretRef, ValueParsers.SECRET);
-        String prefix = fields.value(
+        Optional<SecretRef> from = fields.about("The secret. It is one line of up to 16 KiB of printable"
+                        + " ASCII, and white space around it is removed.")
+                .value("from", ValueTypes.SECRET);
+        String prefix = fields.about("Text that precedes the secret, such as `\"Bearer \"`.")
+                .valueOr(
                         "prefix",
-                        text -> ValueParsers.headerValue(text + "x").map(valid -> text),
-                        "the start of a header value, e.g. \"Bearer \"")
-                .orElse("");
+                        ValueType.text(
+                                "text",
+                                text -> ValueParsers.headerValue(text + "x").map(valid -> text),
+                                "the start of a header value, e.g. \"Bearer \""),
+                        "");
         fields.end();
         return from.map(ref -> new HeaderSecret(ref, prefix));
     }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads {@code jwt} of a policy. */
 final class JwtReader {
@@ -25,15 +27,20 @@ final class JwtReader {
     static final String AUDIENCE = "the audience of the tokens, a string or a list of strings";
     private static final String KEYS = "an https URL, file:PATH or env:NAME of a JWK set or PEM";
     private static final String PLAINTEXT = "; http needs allow-plaintext: true";
-    private static final String CLAIM = "a claim's name, e.g. sub or realm_access.roles";
+
     private static final Set<String> PUBLIC =
             Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA");
     private static final Set<String> SECRET = Set.of("HS256", "HS384", "HS512");
 
+    private static final ValueType<String> ALGORITHM = ValueType.oneOf(
+            Stream.concat(PUBLIC.stream(), SECRET.stream()).sorted().toList(), Function.identity());
+
     private JwtReader() {}
 
     static Optional<Credential> read(MappingReader fields) {
-        List<String> issuers = fields.oneOrMore("issuer", ISSUER, ValueParsers::nonEmptyHeaderValue);
+        List<String> issuers = fields.about("The token's `iss` must match one of these. See [Several"
+                        + " issuers](reference/policies/authenticate-jwt.md#several-issuers).")
+                .oneOrMore("issuer", ValueTypes.ASCII.expecting(ISSUER));
         if (!fields.has("issuer")) {
             fields.missing("issuer", ISSUER);
         } else if (fields.json("issuer") instanceof SyntaxNode.Sequence list
@@ -43,26 +50,55 @@ final class JwtReader {
         TokenKeys keys = keys(fields, issuers);
         Credential.Jwt jwt = new Credential.Jwt(
                 issuers,
-                fields.oneOrMore("audience", AUDIENCE, ValueParsers::nonEmptyHeaderValue),
+                fields.about(
+                                "One of these must be in the token's `aud`. Without this field,"
+                                        + " tokens that were issued for other services are accepted too.",
+                                "not checked")
+                        .oneOrMore("audience", ValueTypes.ASCII.expecting(AUDIENCE)),
                 keys,
                 algorithms(fields, keys),
-                fields.value("leeway", JwtReader::leeway, "a duration of at most 5m")
-                        .orElse(LEEWAY),
+                fields.about("How far the issuer's clock may be from the node's.")
+                        .valueOr("leeway", ValueType.duration(Duration.ZERO, MAX_LEEWAY), LEEWAY),
                 requiredClaims(fields),
-                fields.value("max-age", JwtReader::maxAge, "a duration from 1s"),
-                fields.value("typ", ValueParsers::mediaWord, "a type such as at+jwt"),
-                fields.child("from", FROM).flatMap(JwtReader::place),
+                fields.about("Tokens are rejected when this much time has passed since their `iat`.", "not checked")
+                        .value(
+                                "max-age",
+                                ValueType.duration(Duration.ofSeconds(1)).expecting("a duration from 1s")),
+                fields.about("The type that tokens must have. `at+jwt` (RFC 9068) excludes ID tokens.", "not checked")
+                        .value("typ", ValueType.text("text", ValueParsers::mediaWord, "a type such as at+jwt")),
+                fields.about("Where the token is.", "`Authorization: Bearer`")
+                        .child("from", FROM)
+                        .flatMap(JwtReader::place),
                 mapping(fields));
         fields.end();
         return Optional.of(jwt);
     }
 
     private static TokenKeys keys(MappingReader fields, List<String> issuers) {
-        boolean plaintext = fields.flag("allow-plaintext", false);
-        Optional<URI> document = fields.value("discovery", text -> url(text, plaintext), ServerUrls.SECURE + PLAINTEXT);
-        Optional<SecretRef> trust = fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET);
-        Optional<TokenKeys> listed = fields.value("jwks", text -> published(text, trust, plaintext), KEYS + PLAINTEXT);
-        Optional<TokenKeys> secret = CredentialReader.secret(fields).map(TokenKeys.Shared::new);
+        boolean plaintext = fields.about("Allows `http` for discovery and keys. Use it in trusted networks only,"
+                        + " because whoever can change the keys in transit can sign tokens.")
+                .flag("allow-plaintext", false);
+        Optional<URI> document = fields.about(
+                        "The document that has the URL of the issuer's keys. Use at"
+                                + " most one of `discovery`, `jwks` and `secret`.",
+                        "the issuer's URL with `/.well-known/openid-configuration`")
+                .value(
+                        "discovery",
+                        ValueTypes.URL.parsedBy(text -> url(text, plaintext), ServerUrls.SECURE + PLAINTEXT));
+        Optional<SecretRef> trust = fields.about(
+                        "The certificate authorities with which the server of the keys is verified, in PEM.",
+                        "the system's authorities")
+                .value("trust", ValueTypes.SECRET);
+        Optional<TokenKeys> listed = fields.about("The issuer's keys: a JWK set, or PEM in a file or a variable.")
+                .value(
+                        "jwks",
+                        ValueType.text(
+                                "URL, `file:PATH`, `env:NAME`",
+                                text -> published(text, trust, plaintext),
+                                KEYS + PLAINTEXT));
+        Optional<TokenKeys> secret = CredentialReader.secret(
+                        fields.about("A shared secret for HS256, HS384 and HS512, of at least 32, 48 and 64 bytes."))
+                .map(TokenKeys.Shared::new);
         int ways = (fields.has("discovery") ? 1 : 0) + (fields.has("jwks") ? 1 : 0) + (fields.has("secret") ? 1 : 0);
         if (ways > 1) {
             fields.mistakes().add(fields.place(), "has more than one key source", "one of discovery, jwks, secret");
@@ -102,37 +138,41 @@ final class JwtReader {
         Set<String> suitable = keys instanceof TokenKeys.Shared ? SECRET : PUBLIC;
         String expected =
                 "one of " + String.join(", ", suitable.stream().sorted().toList());
-        List<String> named = fields.words(
-                "algorithms", expected, text -> suitable.contains(text) ? Optional.of(text) : Optional.empty());
+        List<String> named = fields.about(
+                        "The accepted algorithms. `HS256`, `HS384` and `HS512` are"
+                                + " for `secret`, and the others for public keys.",
+                        "those that fit the keys")
+                .words(
+                        "algorithms",
+                        ALGORITHM.parsedBy(
+                                text -> suitable.contains(text) ? Optional.of(text) : Optional.empty(), expected));
         if (fields.has("algorithms") && named.isEmpty()) {
             fields.mistake("algorithms", "is empty", expected);
         }
         return named;
     }
 
-    private static Optional<Duration> leeway(String text) {
-        return Units.duration(text).filter(leeway -> leeway.compareTo(MAX_LEEWAY) <= 0);
-    }
-
-    private static Optional<Duration> maxAge(String text) {
-        return Units.duration(text).filter(age -> age.toSeconds() >= 1);
-    }
-
     static Map<String, String> requiredClaims(MappingReader fields) {
         Map<String, String> claims = new LinkedHashMap<>();
-        fields.pairs(
-                "required-claims",
-                "claims and their required values",
-                (claim, value, place) -> claims.put(claim, Unicode.normalize(value)));
+        fields.about("The values that claims must have, by the claims' names. A"
+                        + " claim that is a list must contain the value.")
+                .pairs(
+                        "required-claims",
+                        "claims and their required values",
+                        (claim, value, place) -> claims.put(claim, Unicode.normalize(value)));
         return claims;
     }
 
     static Optional<TokenPlace> place(MappingReader fields) {
-        Optional<TokenPlace> header = fields.value("header", ValueParsers::headerName, ValueParsers.FIELD)
+        Optional<TokenPlace> header = fields.about(
+                        "The header that has the token. Use exactly one of `header`, `cookie` and `query`.")
+                .value("header", ValueTypes.HEADER)
                 .map(name -> new TokenPlace(Place.HEADER, name));
-        Optional<TokenPlace> cookie = fields.value("cookie", ValueParsers::headerName, "a cookie's name")
+        Optional<TokenPlace> cookie = fields.about("The cookie that has the token.")
+                .value("cookie", ValueTypes.COOKIE)
                 .map(name -> new TokenPlace(Place.COOKIE, name));
-        Optional<TokenPlace> query = fields.value("query", ValueParsers::queryName, "a query parameter's name")
+        Optional<TokenPlace> query = fields.about("The query parameter that has the token.")
+                .value("query", ValueTypes.QUERY_NAME)
                 .map(name -> new TokenPlace(Place.QUERY, name));
         fields.end();
         if (List.of("header", "cookie", "query").stream().filter(fields::has).count() != 1) {
@@ -144,19 +184,31 @@ final class JwtReader {
     /** Reads the fields shared with introspection and OIDC. */
     static ClaimMapping mapping(MappingReader fields) {
         ClaimMapping usual = ClaimMapping.DEFAULT;
-        Optional<MappingReader> consumer = fields.child("consumer", "{ claim: NAME, required: true }");
-        String claim = consumer.flatMap(child -> child.value("claim", ValueParsers::claim, CLAIM))
+        Optional<MappingReader> consumer =
+                fields.about("How a token identifies a consumer.").child("consumer", "{ claim: NAME, required: true }");
+        String claim = consumer.map(child -> child.about("The claim that identifies the caller. The caller is the"
+                                + " consumer with this subject in its `jwt`, otherwise the"
+                                + " consumer of this name, and otherwise an undeclared one.")
+                        .valueOr("claim", ValueTypes.CLAIM, usual.consumer()))
                 .orElse(usual.consumer());
-        boolean required = consumer.flatMap(child -> child.value("required", ValueParsers::bool, ValueParsers.TRUTH))
+        boolean required = consumer.map(child ->
+                        child.about("Only declared consumers are accepted.").flag("required", false))
                 .orElse(false);
-        boolean byName = consumer.flatMap(child -> child.value("by-name", ValueParsers::bool, ValueParsers.TRUTH))
+        boolean byName = consumer.map(
+                        child -> child.about("With `false`, consumers are matched by their `jwt` only, and"
+                                        + " a subject that equals a consumer's name is rejected. Use"
+                                        + " that where people choose their own subjects.")
+                                .flag("by-name", true))
                 .orElse(true);
         consumer.ifPresent(MappingReader::end);
         return new ClaimMapping(
                 claim,
                 required,
                 byName,
-                fields.value("scopes-claim", ValueParsers::claim, CLAIM).orElse(usual.scopes()),
-                fields.value("groups-claim", ValueParsers::claim, CLAIM));
+                fields.about("The claim that has the scopes, as a list or as words in a text.")
+                        .valueOr("scopes-claim", ValueTypes.CLAIM, usual.scopes()),
+                fields.about("The claim with groups that are added to those of the consumer. It is a list,"
+                                + " or a text that is one group. `scope` and `scp` are read as words.")
+                        .value("groups-claim", ValueTypes.CLAIM));
     }
 }

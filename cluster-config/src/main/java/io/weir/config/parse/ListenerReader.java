@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Reads one of {@code listeners}. */
 final class ListenerReader {
@@ -33,16 +34,21 @@ final class ListenerReader {
 
     static Listener read(MappingReader fields) {
         ReadContext reading = fields.reading();
-        String name = reading.names().declare(NameRegistry.Kind.LISTENER, fields);
-        HostPort address = fields.required(
-                "address", text -> ValueParsers.hostPort(text, 0), "host:port, e.g. 0.0.0.0:8080", new HostPort("", 0));
-        Optional<MappingReader> limits = fields.child("limits", "a mapping such as { head: 32KiB }");
-        Optional<MappingReader> timeouts = fields.child("timeouts", "a mapping such as { idle: 75s }");
+        String name = reading.names().declare(NameRegistry.Kind.LISTENER, fields.about("The name of the listener."));
+        HostPort address = fields.about("Where the listener accepts connections. `0.0.0.0` and `[::]`"
+                        + " stand for all addresses. With port 0, the system chooses a"
+                        + " port. `weir.node.port-offset` is added to the port.")
+                .required("address", ValueTypes.ADDRESS.expecting("host:port, e.g. 0.0.0.0:8080"), new HostPort("", 0));
+        Optional<MappingReader> limits = fields.about("Limits on connections and on the size of requests.")
+                .child("limits", "a mapping such as { head: 32KiB }");
+        Optional<MappingReader> timeouts = fields.about("How long the listener waits for clients.")
+                .child("timeouts", "a mapping such as { idle: 75s }");
         Optional<ListenerTcp> tcp = ListenerTcpReader.read(fields);
         if (tcp.isPresent()) {
             ListenerTcpReader.refuseHttp(fields, limits, timeouts);
         }
-        Optional<ListenerTls> tls = fields.child("tls", "a mapping such as { certificates: [example-com] }")
+        Optional<ListenerTls> tls = fields.about("The listener terminates TLS.")
+                .child("tls", "a mapping such as { certificates: [example-com] }")
                 .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerReader::readTls);
         Optional<ListenerTcp> passthrough = ListenerTcpReader.passthrough(fields);
         Listener listener = new Listener(
@@ -50,12 +56,16 @@ final class ListenerReader {
                 address,
                 limits.map(ListenerReader::limits).orElse(ListenerLimits.DEFAULT),
                 withMaxAge(timeouts.map(ListenerReader::timeouts).orElse(ListenerTimeouts.DEFAULT), fields),
-                fields.words("trusted", ValueParsers.NETWORK, ValueParsers::network),
+                fields.about("The networks of the proxies whose `X-Forwarded-*` and PROXY headers"
+                                + " are believed. `Forwarded` (RFC 7239) is not supported.")
+                        .words("trusted", ValueTypes.NETWORK),
                 tls,
                 tcp,
                 ProxyProtocolReader.accepts(fields),
                 plainProtocols(fields),
-                RouteReader.policies(fields),
+                RouteReader.policies(fields.about("The names of [errors](reference/policies/errors.md) and"
+                        + " [maintenance](reference/policies/maintenance.md) policies for all requests of"
+                        + " the listener.")),
                 clientHeaders(fields),
                 SiteReader.read(fields, tls, passthrough),
                 passthrough);
@@ -76,11 +86,17 @@ final class ListenerReader {
     }
 
     private static ClientHeaders clientHeaders(MappingReader fields) {
-        Optional<String> address = fields.value(
-                "client-address-header",
-                text -> ValueParsers.headerName(text)
-                        .filter(name -> ValueParsers.mayEdit(name) && !name.equalsIgnoreCase("Forwarded")),
-                "the name of a header with a plain IP address, e.g. CF-Connecting-IP or X-Real-IP");
+        Optional<String> address = fields.about(
+                        "The header in which `trusted` proxies report the [client's"
+                                + " address](reference/listeners.md#client-address).",
+                        "`X-Forwarded-For`")
+                .value(
+                        "client-address-header",
+                        ValueTypes.HEADER.parsedBy(
+                                text -> ValueParsers.headerName(text)
+                                        .filter(name ->
+                                                ValueParsers.mayEdit(name) && !name.equalsIgnoreCase("Forwarded")),
+                                "the name of a header with a plain IP address, e.g. CF-Connecting-IP or X-Real-IP"));
         if (address.isPresent() && !fields.has("trusted")) {
             fields.mistake(
                     "client-address-header",
@@ -89,34 +105,53 @@ final class ListenerReader {
         }
         return new ClientHeaders(
                 address.filter(name -> !name.equalsIgnoreCase("X-Forwarded-For")),
-                fields.value("underscore-headers", ValueParsers.either("drop", "keep"), "keep or drop")
-                        .orElse(false));
+                fields.about("With `drop`, request headers whose name has `_` or other"
+                                + " punctuation than `-` are removed before routing, as nginx does."
+                                + " CGI, WSGI and PHP backends would read `X_User` as `X-User`.")
+                        .valueOr("underscore-headers", ValueType.either("drop", "keep"), false));
     }
 
     private static ListenerLimits limits(MappingReader fields) {
         ListenerLimits normal = ListenerLimits.DEFAULT;
         ListenerLimits limits = new ListenerLimits(
-                Math.toIntExact(fields.size("head", normal.headBytes(), 1024, 1024 * 1024)),
-                fields.integer("fields", normal.fields(), 1, 10_000),
-                fields.size("body", normal.bodyBytes(), 0, 1L << 50),
-                fields.integer("connections", normal.connections(), 0, 10_000_000),
-                fields.integer("streams", normal.streams(), 1, 100_000),
+                Math.toIntExact(fields.about("The largest request line and headers together. A larger head gets 431.")
+                        .size("head", normal.headBytes(), 1024, 1024 * 1024)),
+                fields.about("The largest number of headers. A request with more gets 431.")
+                        .integer("fields", normal.fields(), 1, 10_000),
+                fields.about("The largest request body. A larger one gets 413. With `0`, there is no limit.")
+                        .size("body", normal.bodyBytes(), 0, 1L << 50),
+                fields.about("The most open connections on each node. With `0`, there is no limit.")
+                        .integer("connections", normal.connections(), 0, 10_000_000),
+                fields.about("The most concurrent requests on one HTTP/2 connection."
+                                + " Further ones are reset with `REFUSED_STREAM`.")
+                        .integer("streams", normal.streams(), 1, 100_000),
                 addressLimits(fields));
         fields.end();
         return limits;
     }
 
     private static ListenerTimeouts withMaxAge(ListenerTimeouts timeouts, MappingReader listener) {
-        return new ListenerTimeouts(timeouts.head(), timeouts.idle(), timeouts.body(), UpstreamReader.maxAge(listener));
+        return new ListenerTimeouts(
+                timeouts.head(),
+                timeouts.idle(),
+                timeouts.body(),
+                UpstreamReader.maxAge(
+                        listener.about("Clients are asked to [reconnect](reference/listeners.md#connection-age) when"
+                                + " their connection reaches this age.")));
     }
 
     private static ListenerTimeouts timeouts(MappingReader fields) {
         ListenerTimeouts normal = ListenerTimeouts.DEFAULT;
         Duration min = Duration.ofMillis(1);
         ListenerTimeouts timeouts = new ListenerTimeouts(
-                fields.duration("head", normal.head(), min),
-                fields.duration("idle", normal.idle(), min),
-                fields.duration("body", normal.body(), min),
+                fields.about("How long a client may take for the whole request head,"
+                                + " for the TLS handshake, and for a PROXY header.")
+                        .duration("head", normal.head(), min),
+                fields.about("A connection without a request is closed after this time.")
+                        .duration("idle", normal.idle(), min),
+                fields.about("The longest pause between two reads of a request"
+                                + " body, or between two writes of a response.")
+                        .duration("body", normal.body(), min),
                 normal.maxAge());
         fields.end();
         return timeouts;
@@ -128,10 +163,19 @@ final class ListenerReader {
      * @param fields of the listener's {@code limits}
      */
     private static PerAddress addressLimits(MappingReader fields) {
-        int connections = fields.integer("connections-per-address", 0, 0, 10_000_000);
-        double rate = fields.value("new-connections-per-address", ListenerReader::rate, RATE)
-                .orElse(0.0);
-        int burst = fields.integer("new-connections-burst", defaultBurst(rate), 1, MAX_BURST);
+        int connections = fields.about("The most open connections of one client address on"
+                        + " each node. With `0`, there is no limit.")
+                .integer("connections-per-address", 0, 0, 10_000_000);
+        double rate = fields.about("How fast one client address may open connections on each node.")
+                .valueOr(
+                        "new-connections-per-address",
+                        ValueType.of(ListenerReader::rate, RATE, ValueTypes.RATE_SYNTAX),
+                        0.0);
+        int burst = fields.about(
+                        "How many connections one client address may open at"
+                                + " once, in spite of `new-connections-per-address`.",
+                        "those of one second, and at least 1")
+                .integer("new-connections-burst", defaultBurst(rate), 1, MAX_BURST);
         if (fields.has("new-connections-burst") && !fields.has("new-connections-per-address")) {
             String message = "has no effect without new-connections-per-address";
             fields.mistake("new-connections-burst", message, "both, or none");
@@ -154,19 +198,26 @@ final class ListenerReader {
         ListenerTls tls = new ListenerTls(
                 certificates,
                 standard(fields, certificates),
-                fields.flag("strict-sni", false),
-                fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
-                        .orElse(TlsProfile.INTERMEDIATE),
+                fields.about("Clients that request no host or an unknown one are rejected with"
+                                + " `unrecognized_name`, instead of getting the `default` certificate.")
+                        .flag("strict-sni", false),
+                fields.about("`intermediate` allows TLS 1.2 and 1.3, and `modern` only TLS 1.3.")
+                        .valueOr("profile", UpstreamTlsReader.PROFILE, TlsProfile.INTERMEDIATE),
                 tlsProtocols(fields),
-                fields.child("client", "a mapping such as { trust: \"file:clients.pem\", mode: optional }")
+                fields.about("Asks clients for a certificate.")
+                        .child("client", "a mapping such as { trust: \"file:clients.pem\", mode: optional }")
                         .map(ListenerReader::client));
         fields.end();
         return tls;
     }
 
     private static List<String> certificates(MappingReader fields) {
-        List<String> names =
-                RouteReader.distinct(fields, "certificates", "the name of one of certificates", ValueParsers::name);
+        List<String> names = RouteReader.distinct(
+                fields.about("The names of the [certificates](reference/certificates.md) that the"
+                        + " listener has. A client gets the one for the host that it requests"
+                        + " (SNI). Exact names come before wildcards, and ECDSA before RSA."),
+                "certificates",
+                ValueTypes.NAME.expecting("the name of one of certificates"));
         names.forEach(name ->
                 fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, name, fields.place("certificates")));
         if (!fields.has("certificates")) {
@@ -178,7 +229,10 @@ final class ListenerReader {
     }
 
     private static Optional<String> standard(MappingReader fields, List<String> certificates) {
-        Optional<String> name = fields.value("default", ValueParsers::name, ValueParsers.NAME);
+        Optional<String> name = fields.about(
+                        "The certificate for clients that request no host or an unknown one.",
+                        "the first of `certificates`")
+                .value("default", ValueTypes.NAME);
         if (name.isPresent() && !certificates.contains(name.get())) {
             String message = "is \"" + name.get() + "\", which is not among the listener's certificates";
             fields.mistake("default", message, "one of " + String.join(", ", certificates));
@@ -188,28 +242,31 @@ final class ListenerReader {
 
     static Client client(MappingReader fields) {
         Client client = new Client(
-                fields.required("trust", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
-                fields.required(
-                        "mode", ListenerReader::clientMode, "optional, required or optional-unverified", Mode.REQUIRED),
-                fields.value("crl", ValueParsers::secretRef, ValueParsers.SECRET),
-                fields.flag("forward", false),
-                fields.value("ed25519", ValueParsers::bool, ValueParsers.TRUTH));
+                fields.about("The certificate authorities of client certificates, in PEM.")
+                        .required("trust", ValueTypes.SECRET, NOWHERE),
+                fields.about("Whether clients need a certificate. An invalid certificate fails the handshake,"
+                                + " except with `optional-unverified`, where the client then counts as having none.")
+                        .required("mode", ValueType.oneOf(Mode.values()), Mode.REQUIRED),
+                fields.about("Revocation lists in PEM. With this field, each"
+                                + " issuer needs a list that has not expired.")
+                        .value("crl", ValueTypes.SECRET),
+                fields.about("Sends the certificate to the backend in `Client-Cert` and `Client-Cert-Chain`.")
+                        .flag("forward", false),
+                fields.about(
+                                "Accepts clients with Ed25519 keys. Handshakes over TCP then use [the"
+                                        + " JDK's implementation](reference/tls.md#clients), which is slower.",
+                                "`true` if an authority in `trust` has such a key")
+                        .value("ed25519", ValueTypes.BOOLEAN));
         fields.end();
         return client;
     }
 
-    private static Optional<Mode> clientMode(String text) {
-        return switch (text) {
-            case "optional" -> Optional.of(Mode.OPTIONAL);
-            case "optional-unverified" -> Optional.of(Mode.OPTIONAL_UNVERIFIED);
-            case "required" -> Optional.of(Mode.REQUIRED);
-            default -> Optional.empty();
-        };
-    }
-
     /** The protocols of a plaintext listener. */
     private static List<String> plainProtocols(MappingReader listener) {
-        if (listener.has("tls") && listener.has("protocols")) {
+        if (listener.about("The protocols of a listener without TLS. `h2c` is HTTP/2 with"
+                                + " [prior knowledge](reference/protocols.md#http2-with-clients).")
+                        .has("protocols")
+                && listener.has("tls")) {
             listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
         } else if (listener.tree("protocols") instanceof SyntaxNode.Sequence list
                 && list.items().stream()
@@ -226,8 +283,11 @@ final class ListenerReader {
 
     /** The protocols offered by ALPN. */
     private static List<String> tlsProtocols(MappingReader tls) {
-        List<String> protocols =
-                readProtocols(tls, List.of(ListenerTls.HTTP3, "h2", "http/1.1"), ListenerTls.PROTOCOLS);
+        List<String> protocols = readProtocols(
+                tls.about("The protocols that are offered by ALPN, the preferred one first. `h3`"
+                        + " also opens the UDP port for [HTTP/3](reference/http3.md)."),
+                List.of(ListenerTls.HTTP3, "h2", "http/1.1"),
+                ListenerTls.PROTOCOLS);
         if (protocols.equals(List.of(ListenerTls.HTTP3))) {
             tls.mistake(
                     "protocols",
@@ -239,9 +299,8 @@ final class ListenerReader {
 
     /** Reads a listener's protocols. */
     private static List<String> readProtocols(MappingReader fields, List<String> known, List<String> usual) {
-        List<String> protocols =
-                RouteReader.distinct(fields, "protocols", String.join(" or ", known), text -> Optional.of(text)
-                        .filter(known::contains));
+        ValueType<String> type = ValueType.oneOf(known, Function.identity());
+        List<String> protocols = RouteReader.distinct(fields, "protocols", fields.wordsOr("protocols", type, usual));
         return protocols.isEmpty() ? usual : protocols;
     }
 
@@ -253,11 +312,24 @@ final class ListenerReader {
         private ListenerTcpReader() {}
 
         static Optional<ListenerTcp> read(MappingReader listener) {
-            return listener.child("tcp", TCP).map(ListenerTcpReader::tcp);
+            return listener.about("The listener forwards TCP connections, and does not read HTTP.")
+                    .child("tcp", TCP)
+                    .map(ListenerTcpReader::tcp);
         }
 
         private static ListenerTcp tcp(MappingReader fields) {
-            ListenerTcp tcp = new ListenerTcp(byName(fields, "sni"), targets(fields, "to"));
+            ListenerTcp tcp = new ListenerTcp(
+                    byName(
+                            fields.about(
+                                    "The upstreams by the host that the client requests in its TLS handshake. Exact"
+                                            + " names come first, then the longest `*.example.com`, and then `to`. Other"
+                                            + " connections are rejected. TLS is terminated only if the listener has `tls`."),
+                            "sni"),
+                    targets(
+                            fields.about(
+                                    "The upstream that gets the connections, or several by weight.",
+                                    "required without `sni`"),
+                            "to"));
             if (!fields.has("to") && !fields.has("sni")) {
                 fields.missing("to", "the name of an upstream, or sni");
             }
@@ -266,7 +338,11 @@ final class ListenerReader {
         }
 
         static Optional<ListenerTcp> passthrough(MappingReader listener) {
-            Map<String, List<Target>> byName = byName(listener, "passthrough");
+            Map<String, List<Target>> byName = byName(
+                    listener.about("On a listener for HTTPS, connections for these hosts (SNI) are forwarded"
+                            + " [as TCP](reference/listeners.md#tcp) without terminating TLS. A site with"
+                            + " a more specific host wins. This does not apply to HTTP/3."),
+                    "passthrough");
             if (listener.has("passthrough") && (!listener.has("tls") || listener.has("tcp"))) {
                 listener.mistake(
                         "passthrough",
@@ -302,7 +378,8 @@ final class ListenerReader {
         private static List<Target> targets(MappingReader fields, String field) {
             if (!(fields.json(field) instanceof SyntaxNode.Sequence)) {
                 Optional<String> name = fields.value(
-                        field, ValueParsers::name, "the name of an upstream, or a list of { upstream, weight }");
+                        field,
+                        ValueTypes.UPSTREAM.expecting("the name of an upstream, or a list of { upstream, weight }"));
                 name.ifPresent(
                         used -> fields.reading().names().use(NameRegistry.Kind.UPSTREAM, used, fields.place(field)));
                 return name.stream().map(used -> new Target(used, 1)).toList();

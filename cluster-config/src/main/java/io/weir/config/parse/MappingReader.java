@@ -14,8 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -24,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the fields of one mapping. Every getter marks its field as known; {@link #end} reports the rest. After an error
  * a placeholder is returned, so that reading continues and finds further errors.
+ *
+ * <p>The calls also declare the fields. The schema for editors, the tables of the reference and {@code weir help} have the type, the
+ * range and the default from the getter, and the meaning from the {@link #about} before it:
+ *
+ * <pre>{@code
+ * int rise = fields.about("The number of successful probes in a row that make an endpoint healthy.").integer("rise", 2, 1, 100);
+ * }</pre>
  */
 public final class MappingReader {
     private static final Set<String> SECRETS =
@@ -49,6 +54,11 @@ public final class MappingReader {
     private final List<String> reserved = new ArrayList<>();
     private final Map<String, String> elsewhere = new HashMap<>();
     private Map<String, String> earlierNames = Map.of();
+
+    /** Of the field that is looked up next. */
+    private String meaning = "";
+
+    private String defaultText = "";
 
     private MappingReader(ReadContext reading, Mapping mapping, ConfigPath path) {
         this.reading = reading;
@@ -76,9 +86,67 @@ public final class MappingReader {
         return reading;
     }
 
+    /**
+     * States the meaning of the field that is looked up next. So the arguments of its getter must not look up another field.
+     *
+     * @param meaning whole sentences in Markdown. Links are relative to the folder {@code docs}
+     */
+    public MappingReader about(String meaning) {
+        return about(meaning, "");
+    }
+
+    /** @param defaultText in Markdown, for a default that is no fixed value, such as "ten times {@code `backoff`}" */
+    public MappingReader about(String meaning, String defaultText) {
+        this.meaning = meaning;
+        this.defaultText = defaultText;
+        return this;
+    }
+
+    /** What has been stated about the field so far; null unless the readers are being described. */
+    private Declarations.@Nullable Place declare(String field) {
+        Declarations all = reading.declarations();
+        if (all == null) {
+            return null;
+        }
+        all.at(path).asked.add(field);
+        Declarations.Place place = all.at(at(field));
+        if (!meaning.isEmpty()) {
+            place.meaning = meaning;
+            place.defaultText = defaultText;
+            meaning = "";
+        }
+        return place;
+    }
+
+    /** Declares that the field may be a scalar of this type, which the caller takes from the {@link #tree} itself. */
+    public MappingReader takes(String field, ValueType<?> type) {
+        Declarations.Place place = declare(field);
+        if (place != null) {
+            place.scalars.addAll(type.syntax());
+        }
+        return this;
+    }
+
+    /** Declares that the items of the field may be scalars of this type. */
+    public MappingReader takesItems(String field, ValueType<?> type) {
+        declareScalar(at(field).item(0), type);
+        return this;
+    }
+
+    private void declareScalar(ConfigPath at, ValueType<?> type) {
+        Declarations all = reading.declarations();
+        if (all != null) {
+            all.at(at).scalars.addAll(type.syntax());
+        }
+    }
+
     /** The field {@code now} may also be written with its earlier name. */
     public MappingReader renamed(String earlier, String now) {
-        reading.observer().renamed(path, earlier, now);
+        Declarations all = reading.declarations();
+        if (all != null) {
+            all.at(path).asked.add(earlier);
+            all.at(path.field(earlier)).renamedTo = now;
+        }
         Entry entry = mapping.entries().get(earlier);
         if (entry != null) {
             earlierNames = new HashMap<>(earlierNames);
@@ -112,7 +180,7 @@ public final class MappingReader {
     }
 
     public boolean has(String field) {
-        reading.observer().asked(path, field);
+        declare(field);
         return entry(field) != null;
     }
 
@@ -128,6 +196,7 @@ public final class MappingReader {
     /** The field's value, or null if it is absent or empty. An empty value is reported. */
     @Nullable
     public SyntaxNode tree(String field) {
+        declare(field);
         known.add(field);
         Entry entry = entry(field);
         if (entry == null) {
@@ -144,71 +213,64 @@ public final class MappingReader {
     /** The field's value, including an explicit {@code null} node; null if the field is absent. */
     @Nullable
     public SyntaxNode json(String field) {
+        declare(field);
         known.add(field);
         Entry entry = entry(field);
         return entry == null ? null : entry.value();
     }
 
-    /** A scalar converted by {@code parse}, which returns empty for invalid input. */
-    public <T> Optional<T> value(String field, Function<String, Optional<T>> parse, String expected) {
-        SyntaxNode tree = tree(field);
+    /** A scalar; empty if it is absent or invalid. */
+    public <T> Optional<T> value(String field, ValueType<T> type) {
+        SyntaxNode tree = takes(field, type).tree(field);
         if (tree == null) {
             return Optional.empty();
         }
-        if (tree instanceof Scalar scalar) {
-            Optional<T> value = parse.apply(scalar.text());
-            if (value.isPresent()) {
-                return value;
-            }
+        Optional<T> value = tree instanceof Scalar scalar ? type.apply(scalar.text()) : Optional.empty();
+        if (value.isEmpty()) {
+            mistake(
+                    field,
+                    "is " + (mayBeSecret(field, type.expected()) ? tree.hidden() : tree.kind()),
+                    type.expected());
         }
-        mistake(field, "is " + (mayBeSecret(field, expected) ? tree.hidden() : tree.kind()), expected);
-        return Optional.empty();
+        return value;
+    }
+
+    /** @param parse returns empty for invalid input. Editors can check the value only if this is a {@link ValueType} */
+    public <T> Optional<T> value(String field, Function<String, Optional<T>> parse, String expected) {
+        return value(field, ValueType.from(parse, expected));
+    }
+
+    /** A scalar with a default. */
+    public <T> T valueOr(String field, ValueType<T> type, T normal) {
+        Declarations.Place place = declare(field);
+        if (place != null) {
+            type.spell(normal).ifPresent(place::suggestDefault);
+        }
+        return value(field, type).orElse(normal);
     }
 
     public boolean flag(String field, boolean normal) {
-        return value(field, ValueParsers::bool, ValueParsers.TRUTH).orElse(normal);
+        return valueOr(field, ValueTypes.BOOLEAN, normal);
     }
 
     public int integer(String field, int normal, int from, int to) {
-        String expected = "a whole number from " + from + " to " + to;
-        return value(field, text -> ValueParsers.integer(text, from, to), expected)
-                .orElse(normal);
+        return valueOr(field, ValueType.integer(from, to), normal);
     }
 
     public long size(String field, long normal, long from, long to) {
-        String expected = "a size with its unit, e.g. 32KiB, from " + Units.size(from) + " to " + Units.size(to);
-        return this.<Long>value(
-                        field,
-                        text -> {
-                            OptionalLong size = Units.size(text);
-                            boolean good = size.isPresent() && size.getAsLong() >= from && size.getAsLong() <= to;
-                            return good ? Optional.of(size.getAsLong()) : Optional.empty();
-                        },
-                        expected)
-                .orElse(normal);
+        return valueOr(field, ValueType.size(from, to), normal);
     }
 
     public Duration duration(String field, Duration normal, Duration min) {
-        String bound = min.isZero() ? "0 for none" : "at least " + Units.duration(min);
-        String expected = "a duration with its unit, e.g. 300ms, 5s or 1m; " + bound;
-        return value(field, text -> Units.duration(text).filter(value -> value.compareTo(min) >= 0), expected)
-                .orElse(normal);
+        return valueOr(field, ValueType.duration(min), normal);
     }
 
     public double share(String field, double normal) {
-        return value(field, Units::share, "a share from 0% to 100%, e.g. 10% or 0.5%")
-                .orElse(normal);
+        return valueOr(field, ValueTypes.SHARE, normal);
     }
 
     public int percent(String field, int normal) {
-        return this.<Integer>value(
-                        field,
-                        text -> {
-                            OptionalInt percent = Units.percent(text);
-                            return percent.isPresent() ? Optional.of(percent.getAsInt()) : Optional.empty();
-                        },
-                        "a percentage from 0% to 100%, e.g. 20%")
-                .orElse(normal);
+        return valueOr(field, ValueTypes.PERCENT, normal);
     }
 
     /** A secret may be written by accident in place of its hash or reference. Errors are logged, so they must not echo it. */
@@ -217,11 +279,15 @@ public final class MappingReader {
     }
 
     /** Like {@link #value}, but reports a missing field. */
-    public <T> T required(String field, Function<String, Optional<T>> parse, String expected, T standIn) {
+    public <T> T required(String field, ValueType<T> type, T standIn) {
         if (!has(field)) {
-            missing(field, expected);
+            missing(field, type.expected());
         }
-        return value(field, parse, expected).orElse(standIn);
+        return value(field, type).orElse(standIn);
+    }
+
+    public <T> T required(String field, Function<String, Optional<T>> parse, String expected, T standIn) {
+        return required(field, ValueType.from(parse, expected), standIn);
     }
 
     public void missing(String field, String expected) {
@@ -233,11 +299,23 @@ public final class MappingReader {
 
     /** The mapping under {@code field}. */
     public Optional<MappingReader> child(String field, String expected) {
+        declareMapping(field);
         return Optional.ofNullable(tree(field)).map(tree -> of(reading, tree, at(field), expected));
+    }
+
+    private void declareMapping(String field) {
+        Declarations.Place place = declare(field);
+        if (place != null) {
+            place.takesMapping = true;
+        }
     }
 
     /** The items under {@code field}, which must be a list; none if it is not there. */
     public <T> List<T> items(String field, String expected, BiFunction<SyntaxNode, ConfigPath, T> read) {
+        Declarations.Place place = declare(field);
+        if (place != null) {
+            place.takesList = true;
+        }
         SyntaxNode tree = tree(field);
         if (tree == null) {
             return List.of();
@@ -258,26 +336,54 @@ public final class MappingReader {
         return tree(field) instanceof Sequence list && list.items().isEmpty();
     }
 
-    /** A list of scalars converted by {@code parse}; invalid ones are omitted. */
-    public <T> List<T> words(String field, String expected, Function<String, Optional<T>> parse) {
+    /** The scalar at an item of a list; empty if it is invalid. */
+    public <T> Optional<T> scalar(SyntaxNode item, ConfigPath at, ValueType<T> type) {
+        declareScalar(at, type);
+        Optional<T> word =
+                item instanceof Scalar scalar && !scalar.absent() ? type.apply(scalar.text()) : Optional.empty();
+        if (word.isEmpty()) {
+            reading.mistakes().add(new ConfigLocation(item.at(), at), "is " + item.kind(), type.expected());
+        }
+        return word;
+    }
+
+    /** A list of scalars; invalid ones are omitted. */
+    public <T> List<T> words(String field, ValueType<T> type) {
         List<T> words = new ArrayList<>();
-        items(field, expected, (item, at) -> {
-            Optional<T> word =
-                    item instanceof Scalar scalar && !scalar.absent() ? parse.apply(scalar.text()) : Optional.empty();
-            word.ifPresent(words::add);
-            if (word.isEmpty()) {
-                reading.mistakes().add(new ConfigLocation(item.at(), at), "is " + item.kind(), expected);
-            }
-            return word;
+        takesItems(field, type).items(field, type.expected(), (item, at) -> {
+            scalar(item, at, type).ifPresent(words::add);
+            return at;
         });
         return words;
     }
 
+    public <T> List<T> words(String field, String expected, Function<String, Optional<T>> parse) {
+        return words(field, ValueType.from(parse, expected));
+    }
+
+    /** A list of scalars with a default. */
+    public <T> List<T> wordsOr(String field, ValueType<T> type, List<T> normal) {
+        Declarations.Place place = declare(field);
+        if (place != null) {
+            place.suggestDefault(normal.stream()
+                    .flatMap(one -> type.spell(one).stream())
+                    .map(word -> Character.isLetterOrDigit(word.charAt(0)) ? word : '"' + word + '"')
+                    .toList()
+                    .toString());
+        }
+        List<T> words = words(field, type);
+        return has(field) ? words : normal;
+    }
+
     /** A scalar or a list of scalars. */
-    public <T> List<T> oneOrMore(String field, String expected, Function<String, Optional<T>> parse) {
+    public <T> List<T> oneOrMore(String field, ValueType<T> type) {
         return tree(field) instanceof Sequence
-                ? words(field, expected, parse)
-                : value(field, parse, expected).map(List::of).orElse(List.of());
+                ? words(field, type)
+                : value(field, type).map(List::of).orElse(List.of());
+    }
+
+    public <T> List<T> oneOrMore(String field, String expected, Function<String, Optional<T>> parse) {
+        return oneOrMore(field, ValueType.from(parse, expected));
     }
 
     /** Visits the scalar entries of the mapping under {@code field}, in order. */
@@ -285,8 +391,26 @@ public final class MappingReader {
         pairs(field, expected, read, null);
     }
 
-    /** @param nested takes the entries that are mappings; null if those are mistakes */
-    public void pairs(String field, String expected, PairReader read, @Nullable NestedReader nested) {
+    /** @param values declares the type of the values for editors and the reference. {@code read} parses and judges them itself */
+    public void typedPairs(String field, String expected, ValueType<?> values, PairReader read) {
+        pairs(field, expected, values, read, null);
+    }
+
+    /**
+     * @param read takes the entries that are scalars; null if those are mistakes
+     * @param nested takes the entries that are mappings; null if those are mistakes
+     */
+    public void pairs(String field, String expected, @Nullable PairReader read, @Nullable NestedReader nested) {
+        pairs(field, expected, ValueTypes.TEXT, read, nested);
+    }
+
+    private void pairs(
+            String field,
+            String expected,
+            ValueType<?> values,
+            @Nullable PairReader read,
+            @Nullable NestedReader nested) {
+        declareMapping(field);
         SyntaxNode tree = tree(field);
         if (tree == null) {
             return;
@@ -297,12 +421,13 @@ public final class MappingReader {
         }
         pairs.entries().forEach((key, entry) -> {
             ConfigLocation place = new ConfigLocation(entry.keyAt(), at(field).field(key));
-            if (entry.value() instanceof Scalar scalar && !scalar.absent()) {
+            if (read != null && entry.value() instanceof Scalar scalar && !scalar.absent()) {
+                declareScalar(place.path(), values);
                 read.pair(key, scalar.text(), place);
             } else if (nested != null && entry.value() instanceof Mapping value) {
                 nested.read(key, new MappingReader(reading, value, place.path()), place);
             } else {
-                reading.mistakes().add(place, "is " + entry.value().kind(), "one value");
+                reading.mistakes().add(place, "is " + entry.value().kind(), read == null ? expected : "one value");
             }
         });
     }
@@ -321,7 +446,11 @@ public final class MappingReader {
 
     /** Reports all unknown fields. */
     public void end() {
-        reading.observer().read(path, known);
+        Declarations all = reading.declarations();
+        if (all != null) {
+            all.at(path).fields = Optional.of(known);
+            all.at(path).takesMapping = true;
+        }
         mapping.entries().forEach((name, entry) -> {
             if (known.contains(name)) {
                 return;
@@ -352,7 +481,7 @@ public final class MappingReader {
         if (tree instanceof Mapping) {
             return new JsonSource.Inline(JsonValues.text(tree, place(field).path(), mistakes()));
         }
-        return value(field, ValueParsers::fileReference, "file:PATH, or a mapping")
+        return value(field, ValueTypes.FILE.expecting("file:PATH, or a mapping"))
                 .<JsonSource>map(JsonSource.InFile::new)
                 .orElse(new JsonSource.Inline("{}"));
     }
@@ -368,7 +497,7 @@ public final class MappingReader {
 
     /** The name of an upstream, which must exist. */
     public String upstream(String field) {
-        String upstream = required(field, ValueParsers::name, "an upstream's name", "");
+        String upstream = required(field, ValueTypes.UPSTREAM, "");
         if (!upstream.isEmpty()) {
             reading.names().use(NameRegistry.Kind.UPSTREAM, upstream, place(field));
         }

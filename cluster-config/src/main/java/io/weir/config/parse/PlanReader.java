@@ -5,12 +5,10 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ReadContext.NameRegistry;
-import io.weir.protocol.admin.Money;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -27,8 +25,9 @@ final class PlanReader {
     static List<Plan> readAll(List<MappingReader> roots, ConfigLists lists) {
         List<Plan> plans = new ArrayList<>();
         for (MappingReader root : roots) {
-            plans.addAll(
-                    root.items("plans", "mappings", (item, path) -> read(root.item(item, path, "a mapping"), lists)));
+            plans.addAll(root.about("The offers for customers: which routes a consumer may"
+                            + " use, and with which limits. There may be 100.")
+                    .items("plans", "mappings", (item, path) -> read(root.item(item, path, "a mapping"), lists)));
             if (plans.size() > MAX_PLANS && root.has("plans")) {
                 root.mistake("plans", "has " + plans.size() + " plans", "at most " + MAX_PLANS);
             }
@@ -38,18 +37,25 @@ final class PlanReader {
 
     private static Plan read(MappingReader fields, ConfigLists lists) {
         Plan plan = new Plan(
-                fields.reading().names().declare(NameRegistry.Kind.PLAN, fields),
-                fields.value(
-                                "description",
-                                text -> Optional.of(text.strip()).filter(any -> text.length() <= 1000),
-                                "text of at most 1000 characters")
-                        .orElse(""),
-                fields.oneOrMore("routes", "names of routes", ValueParsers::name),
-                fields.oneOrMore("apis", "names of APIs", ValueParsers::name),
+                fields.reading()
+                        .names()
+                        .declare(NameRegistry.Kind.PLAN, fields.about("The name that consumers have as their `plan`.")),
+                fields.about("Text for customers.").valueOr("description", ValueTypes.DESCRIPTION, ""),
+                fields.about(
+                                "The routes that the plan opens. Each needs an"
+                                        + " [authenticate](reference/policies/authenticate.md) policy."
+                                        + " Consumers with another plan, or with none, then get 403 there.",
+                                "required without `apis`")
+                        .oneOrMore("routes", ValueTypes.NAME.expecting("names of routes")),
+                fields.about("The APIs that the plan opens, in the same way as `routes`.")
+                        .oneOrMore("apis", ValueTypes.NAME.expecting("names of APIs")),
                 RateLimitReader.ofPlan(fields),
-                fields.child("budget", "a mapping such as { amount: 50, per: month }")
+                fields.about("What each consumer may spend. It applies on those routes of the plan that have a"
+                                + " [budget](reference/policies/budget.md) policy, with that policy's prices.")
+                        .child("budget", "a mapping such as { amount: 50, per: month }")
                         .map(PlanReader::budget),
-                fields.flag("approval", false));
+                fields.about("A sign-up for this plan waits until an operator has approved it.")
+                        .flag("approval", false));
         fields.end();
         if (plan.routes().isEmpty() && plan.apis().isEmpty()) {
             fields.missing("routes", "the routes or apis that the plan opens");
@@ -73,7 +79,8 @@ final class PlanReader {
 
     private static Plan.Budget budget(MappingReader fields) {
         Plan.Budget budget = new Plan.Budget(
-                fields.required("amount", Money::parse, Money.EXPECTED, 0L), RateLimitReader.period(fields, 0));
+                fields.about("The amount for each period.").required("amount", ValueTypes.MONEY, 0L),
+                RateLimitReader.period(fields, 0));
         fields.end();
         return budget;
     }

@@ -178,6 +178,13 @@ public record PolicyKind<P extends Policy>(
                 Set.of(rules));
     }
 
+    /** States what the policy does, as {@link MappingReader#about} does for a field. */
+    public PolicyKind<P> about(String meaning) {
+        BiFunction<String, MappingReader, Optional<P>> described =
+                (name, fields) -> reader.apply(name, fields.about(meaning));
+        return new PolicyKind<>(word, type, described, needsConsumer, routeCheck, rules, uses);
+    }
+
     public PolicyKind<P> needsConsumer(Predicate<P> when) {
         return new PolicyKind<>(word, type, reader, when, routeCheck, rules, uses);
     }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads {@code rate-limit} of a policy. */
@@ -36,30 +36,42 @@ public final class RateLimitReader {
                     RateLimitReader::read,
                     Rule.GUARDS,
                     Rule.ONLY_LIMITS)
+            .about("Limits the number of requests for each key, over all nodes.")
             .needsConsumer(limit -> !limit.plans().isEmpty());
+
+    /** {@code admit} is the earlier word for {@code allow}. */
+    private static final ValueType<Policy.WhenOwnerLost> WHEN_LOST = ValueType.of(
+                    RateLimitReader::whenLost,
+                    "share, deny or allow",
+                    new Syntax.Words(List.of("share", "deny", "allow")),
+                    new Syntax.Text("", "admit"))
+            .spelledBy(EnumNames::of);
 
     private RateLimitReader() {}
 
     static Policy.RateLimit read(String name, MappingReader fields) {
-        List<RequestKey> keys = keys(fields);
+        List<RequestKey> keys = keys(fields.about("The [key](reference/configuration.md#keys), or several. Each"
+                + " value, or combination of values, has its own bucket."));
         Policy.Cost cost = cost(fields);
         Policy.Allowance allowance = allowance(fields, Policy.Allowance.of(0, 0), cost);
         Policy.WhenOwnerLost lost = fields.renamed("when-owner-lost", "on-owner-unavailable")
-                .value("on-owner-unavailable", RateLimitReader::whenLost, "share, deny or allow")
-                .orElse(Policy.WhenOwnerLost.SHARE);
+                .about("What a node does while it cannot reach the node that owns a key: it uses"
+                        + " its own share of the limit, denies the requests, or allows them.")
+                .valueOr("on-owner-unavailable", WHEN_LOST, Policy.WhenOwnerLost.SHARE);
         Map<String, Policy.Allowance> plans = plans(fields, allowance, cost);
         if (allowance.isUnlimited() && fields.flag("unlimited", false) && plans.isEmpty()) {
             fields.mistake("unlimited", "leaves the policy without a limit", "plans with limits");
         }
-        boolean shadow = fields.value("mode", ValueParsers.either("shadow", "enforce"), "enforce or shadow")
-                .orElse(false);
+        boolean shadow = fields.about("With `shadow`, the policy counts, but denies and delays nothing and adds no"
+                        + " headers. The metric `weir_limit_shadow_denials_total` shows what it would deny.")
+                .valueOr("mode", ValueType.either("shadow", "enforce"), false);
         fields.reserved("window", "algorithm").elsewhere("calendar", "quota").end();
         return new Policy.RateLimit(name, keys, allowance, lost, plans, cost, shadow);
     }
 
-    /** The field {@code key}. */
+    /** The field {@code key}. The caller says what it means. */
     public static List<RequestKey> keys(MappingReader fields) {
-        List<RequestKey> keys = fields.oneOrMore("key", ValueParsers.LIMIT_KEY, ValueParsers::requestKey);
+        List<RequestKey> keys = fields.oneOrMore("key", ValueTypes.KEY.expecting(ValueParsers.LIMIT_KEY));
         if (!fields.has("key")
                 || fields.json("key") instanceof SyntaxNode.Sequence list
                         && list.items().isEmpty()) {
@@ -71,9 +83,15 @@ public final class RateLimitReader {
     }
 
     private static Policy.Cost cost(MappingReader fields) {
-        if (fields.json("cost") instanceof SyntaxNode.Mapping) {
+        if (fields.about("What a request takes from the bucket and the quota. It must not"
+                                + " exceed `burst`. A mapping takes the cost from the response.")
+                        .json("cost")
+                instanceof SyntaxNode.Mapping) {
             MappingReader cost = fields.child("cost", COST).orElseThrow();
-            Optional<String> header = cost.value("response-header", ValueParsers::headerName, ValueParsers.FIELD);
+            Optional<String> header = cost.about("The backend reports the"
+                            + " [cost](reference/policies/rate-limit.md#costs-from-responses) in this"
+                            + " header. Use either this or `response-json`.")
+                    .value("response-header", ValueTypes.HEADER);
             List<List<String>> pointers = pointers(cost);
             if (cost.has("response-header") == cost.has("response-json") || cost.isEmptyList("response-json")) {
                 cost.mistakes().add(cost.place(), "needs one of response-header and response-json", "exactly one");
@@ -84,8 +102,7 @@ public final class RateLimitReader {
                     : new Policy.Cost(1, header, pointers.stream().distinct().toList(), List.of());
         }
         return new Policy.Cost(
-                fields.value("cost", text -> ValueParsers.integer(text, 1, Policy.Cost.MAX), COST)
-                        .orElse(1),
+                fields.valueOr("cost", ValueType.integer(1, Policy.Cost.MAX).expecting(COST), 1),
                 Optional.empty(),
                 List.of(),
                 List.of());
@@ -94,34 +111,37 @@ public final class RateLimitReader {
     private static List<List<String>> pointers(MappingReader cost) {
         String field = "response-json";
         String expected = "a JSON pointer such as /usage/total_tokens";
-        Function<String, Optional<String>> pointer = text -> ValueParsers.matching(POINTER, text);
-        if (!(cost.tree(field) instanceof SyntaxNode.Sequence list)) {
+        ValueType<String> pointer = ValueType.matching("JSON Pointer", POINTER, expected);
+        if (!(cost.about("The cost is the number at this place in the response, or the sum of"
+                                + " several. Of an inner list, the highest counts, as in `[[/a, /b], /c]`."
+                                + " With `model-tokens`, it is the tokens that a model API reports.")
+                        .tree(field)
+                instanceof SyntaxNode.Sequence)) {
             return cost.value(
                             field,
-                            text -> text.equals(TOKENS) ? Optional.of(text) : pointer.apply(text),
-                            TOKENS + ", or " + expected)
+                            pointer.also(new Syntax.Words(List.of(TOKENS)))
+                                    .parsedBy(
+                                            text -> text.equals(TOKENS) ? Optional.of(text) : pointer.apply(text),
+                                            TOKENS + ", or " + expected))
                     .map(one -> List.of(List.of(one)))
                     .orElse(List.of());
         }
-        if (list.items().stream().noneMatch(SyntaxNode.Sequence.class::isInstance)) {
-            return cost.words(field, expected, pointer).stream().map(List::of).toList();
-        }
         return cost.items(field, expected, (item, at) -> {
-            List<SyntaxNode> alternatives = item instanceof SyntaxNode.Sequence inner ? inner.items() : List.of(item);
-            List<String> valid = alternatives.stream()
-                    .flatMap(one -> pointer.apply(SyntaxNodes.text(one)).stream())
-                    .toList();
-            if (valid.isEmpty() || valid.size() < alternatives.size()) {
-                cost.mistakes()
-                        .add(new ConfigLocation(item.at(), at), "is not a JSON pointer or a list of them", expected);
+            if (!(item instanceof SyntaxNode.Sequence inner) || inner.items().isEmpty()) {
+                return cost.scalar(item, at, pointer).stream().toList();
             }
-            return valid;
+            return IntStream.range(0, inner.items().size())
+                    .boxed()
+                    .flatMap(i -> cost.scalar(inner.items().get(i), at.item(i), pointer).stream())
+                    .toList();
         });
     }
 
     /** @param inherited has the rate or the quota that {@code fields} leave out */
     private static Policy.Allowance allowance(MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
-        if (!fields.flag("unlimited", false)) {
+        if (!fields.about("These requests are not counted. It takes the place of `rate` and"
+                        + " `quota`. On the policy itself, it leaves only the limits of `plans`.")
+                .flag("unlimited", false)) {
             return limited(fields, inherited, cost);
         }
         if (hasLimit(fields)) {
@@ -140,10 +160,23 @@ public final class RateLimitReader {
     }
 
     private static Policy.Allowance limited(MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
-        Optional<String> rate = fields.value("rate", text -> rate(text).map(valid -> text), RATE);
-        Optional<Long> given = fields.value("burst", RateLimitReader::burst, "a whole number from 1 to " + MAX_BURST);
-        Optional<Policy.Quota> quota =
-                fields.child("quota", QUOTA).map(child -> quota(child, cost)).or(inherited::quota);
+        Optional<String> rate = fields.about(
+                        "How fast a bucket fills, such as `100/s`. A policy needs `rate`, `quota` or both.")
+                .value("rate", ValueType.of(text -> rate(text).map(valid -> text), RATE, ValueTypes.RATE_SYNTAX));
+        Optional<Long> given = fields.about(
+                        "The capacity of a bucket, and so the most requests that can pass at once.",
+                        "the amount in `rate`: 100 for `100/m`")
+                .value(
+                        "burst",
+                        ValueType.of(
+                                RateLimitReader::burst,
+                                "a whole number from 1 to " + MAX_BURST,
+                                new Syntax.WholeNumber(1, MAX_BURST)));
+        Optional<Policy.Quota> quota = fields.about(
+                        "A number of requests for each calendar period, alone or beside `rate`.")
+                .child("quota", QUOTA)
+                .map(child -> quota(child, cost))
+                .or(inherited::quota);
         if (!fields.has("rate") && (!fields.has("quota") || given.isPresent())) {
             fields.missing("rate", RATE);
         }
@@ -169,11 +202,14 @@ public final class RateLimitReader {
         long min = cost.tokens();
         Policy.Quota quota = period(
                 fields,
-                fields.required(
-                        "requests",
-                        text -> requests(text, min),
-                        "a whole number from " + min + ", of up to 15 digits",
-                        min));
+                fields.about("The number of requests in a period. Each counts with its cost.")
+                        .required(
+                                "requests",
+                                ValueType.of(
+                                        text -> requests(text, min),
+                                        "a whole number from " + min + ", of up to 15 digits",
+                                        new Syntax.Text("whole number", "[0-9]{1,15}")),
+                                min));
         fields.end();
         return quota;
     }
@@ -182,13 +218,14 @@ public final class RateLimitReader {
     public static Policy.Quota period(MappingReader fields, long requests) {
         return new Policy.Quota(
                 requests,
-                fields.required(
-                        "per",
-                        text -> ValueParsers.oneOf(Policy.Quota.Per.values(), EnumNames::of, text),
-                        "minute, hour, day, week, month or year",
-                        Policy.Quota.Per.MONTH),
-                fields.value("zone", RateLimitReader::zone, "a time zone such as Europe/Zurich or UTC")
-                        .orElse(ZoneOffset.UTC));
+                fields.about("The calendar period. Weeks start on Monday.", "required without `balance`")
+                        .required("per", ValueType.oneOf(Policy.Quota.Per.values()), Policy.Quota.Per.MONTH),
+                fields.about("The time zone at whose midnight periods start, such as `Europe/Zurich`.", "`UTC`")
+                        .valueOr(
+                                "zone",
+                                ValueType.text(
+                                        "time zone", RateLimitReader::zone, "a time zone such as Europe/Zurich or UTC"),
+                                ZoneOffset.UTC));
     }
 
     private static Optional<Long> requests(String text, long min) {
@@ -209,15 +246,19 @@ public final class RateLimitReader {
     private static Map<String, Policy.Allowance> plans(
             MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
         Map<String, Policy.Allowance> plans = new LinkedHashMap<>();
-        fields.items("plans", PLAN, (item, at) -> {
-            MappingReader plan = MappingReader.of(fields.reading(), item, at, PLAN);
-            String name = plan.required("name", ValueParsers::name, "a plan of consumers", "");
-            if (plans.put(name, allowance(plan, inherited, cost)) != null) {
-                plan.mistake("name", "appears twice", "each plan once");
-            }
-            plan.end();
-            return name;
-        });
+        fields.about("Other limits for the consumers with a plan. An item that has only `rate`"
+                        + " or only `quota` takes the other from the policy. Its buckets and counts"
+                        + " are separate, and `GET /v1/limits` lists them as `NAME/PLAN`.")
+                .items("plans", PLAN, (item, at) -> {
+                    MappingReader plan = MappingReader.of(fields.reading(), item, at, PLAN);
+                    String name = plan.about("The plan of the consumers to whom this item applies.")
+                            .required("name", ValueTypes.NAME.expecting("a plan of consumers"), "");
+                    if (plans.put(name, allowance(plan, inherited, cost)) != null) {
+                        plan.mistake("name", "appears twice", "each plan once");
+                    }
+                    plan.end();
+                    return name;
+                });
         return plans;
     }
 

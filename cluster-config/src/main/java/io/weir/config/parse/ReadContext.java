@@ -1,7 +1,6 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.EnumNames;
-import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -10,15 +9,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * State shared by the readers of one configuration.
  *
- * @param observer is notified of field lookups
+ * @param declarations takes what the readers state about their fields; null unless they are being described
  */
-record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observer observer) {
+record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, @Nullable Declarations declarations) {
     static ReadContext of(String fileName) {
-        return of(new Mistakes(fileName), Observer.NONE);
+        return of(new Mistakes(fileName), null);
     }
 
     static ReadContext tolerant(String fileName) {
@@ -27,29 +27,8 @@ record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Ob
         return reading;
     }
 
-    static ReadContext of(Mistakes mistakes, Observer observer) {
-        return new ReadContext(mistakes, new NameRegistry(mistakes), new CrossChecks(mistakes), observer);
-    }
-
-    interface Observer {
-        Observer NONE = new Observer() {
-            @Override
-            public void asked(ConfigPath mapping, String field) {}
-
-            @Override
-            public void renamed(ConfigPath mapping, String earlier, String now) {}
-
-            @Override
-            public void read(ConfigPath mapping, Set<String> known) {}
-        };
-
-        /** Called when a reader tests for a field. */
-        void asked(ConfigPath mapping, String field);
-
-        void renamed(ConfigPath mapping, String earlier, String now);
-
-        /** @param known the fields that the mapping may have; more may be added later */
-        void read(ConfigPath mapping, Set<String> known);
+    static ReadContext of(Mistakes mistakes, @Nullable Declarations declarations) {
+        return new ReadContext(mistakes, new NameRegistry(mistakes), new CrossChecks(mistakes), declarations);
     }
 
     /** Tracks the names that a configuration declares and references. */
@@ -85,9 +64,9 @@ record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Ob
             this.mistakes = mistakes;
         }
 
-        /** Reads and declares the {@code name} field; returns an empty string if it is missing. */
+        /** Reads and declares the {@code name} field; returns an empty string if it is missing. The caller says what it means. */
         String declare(Kind kind, MappingReader fields) {
-            String name = fields.required("name", ValueParsers::name, ValueParsers.NAME, "");
+            String name = fields.required("name", ValueTypes.NAME, "");
             if (name.isEmpty()) {
                 return name;
             }

@@ -40,16 +40,25 @@ final class RedirectReader {
     private RedirectReader() {}
 
     static Optional<Action> read(MappingReader parent, Route.Match match) {
-        Optional<Action.Redirect> redirect =
-                parent.child("redirect", "a mapping such as { location: /new }").map(fields -> redirect(fields, match));
+        Optional<Action.Redirect> redirect = parent.about("Responds with a redirect.")
+                .child("redirect", "a mapping such as { location: /new }")
+                .map(fields -> redirect(fields, match));
         redirect.filter(one -> one.parts().isEmpty()).ifPresent(one -> checkVariables(parent, one, match));
         return redirect.map(Action.class::cast);
     }
 
     private static Action.Redirect redirect(MappingReader fields, Route.Match match) {
-        int status = fields.value("status", RedirectReader::status, "301, 302, 303, 307 or 308")
-                .orElse(302);
-        Optional<String> location = fields.value("location", RedirectReader::location, LOCATION);
+        int status = fields.about("The status of the redirect.")
+                .valueOr("status", ValueType.oneOf(List.of(301, 302, 303, 307, 308), String::valueOf), 302);
+        Optional<String> location = fields.about(
+                        "The target. `{path}` and `{query}` stand for those of the request, and an"
+                                + " empty `{query}` leaves no `?`. It may also contain `{path.NAME}`,"
+                                + " `{path.**}`, `{match.N}`, `{map.NAME}`, and `{request.uri}`, `.path`,"
+                                + " `.query`, `.scheme`, `.host`, `.port` and `.authority`, as"
+                                + " [templates](reference/policies/rewrite.md#templates) do. Without it, the"
+                                + " other fields [change parts of the request's"
+                                + " URL](reference/routes.md#redirects-by-parts).")
+                .value("location", ValueType.text("path or URL", RedirectReader::location, LOCATION));
         Action.UrlParts parts = parts(fields, match);
         Map<String, Template.Table> maps = TableReader.read(fields);
         maps.forEach((name, table) -> checkValues(fields, name, table, location.orElse("")));
@@ -90,16 +99,27 @@ final class RedirectReader {
     }
 
     private static Action.UrlParts parts(MappingReader fields, Route.Match match) {
-        Optional<String> scheme = fields.value("scheme", RedirectReader::scheme, "http or https");
-        Optional<String> host = fields.value(
-                "host",
-                text -> ValueParsers.hostPattern(text).filter(name -> !name.startsWith("*")),
-                "a host name without a port, e.g. www.example.com");
-        Optional<Integer> port =
-                fields.value("port", text -> ValueParsers.integer(text, 1, 65_535), "a port from 1 to 65535");
-        Optional<String> path = fields.value("path", PathPattern::literal, PathPattern.LITERAL);
-        Optional<String> prefix = ActionReader.prefix(fields, "prefix", PathPattern.of(match.path()));
-        Optional<String> replacement = fields.value("replacement", PathPattern::literal, PathPattern.LITERAL);
+        Optional<String> scheme =
+                fields.about("Replaces the scheme.", "that of the request").value("scheme", ValueTypes.SCHEME);
+        Optional<String> host = fields.about("Replaces the host.", "that of the request")
+                .value(
+                        "host",
+                        ValueTypes.HOST.parsedBy(
+                                text -> ValueParsers.hostPattern(text).filter(name -> !name.startsWith("*")),
+                                "a host name without a port, e.g. www.example.com"));
+        Optional<Integer> port = fields.about(
+                        "Replaces the port. The ports 80 of `http` and 443 of `https` are left out.",
+                        "that of `scheme`, or else of the request's `Host`")
+                .value("port", ValueTypes.PORT);
+        Optional<String> path =
+                fields.about("Replaces the whole path.", "that of the request").value("path", ValueTypes.PATH);
+        Optional<String> prefix = ActionReader.prefix(
+                fields.about("These whole segments at the start of the path are replaced by `replacement`."),
+                "prefix",
+                PathPattern.of(match.path()));
+        Optional<String> replacement = fields.about(
+                        "The path that takes the place of `prefix`.", "required with `prefix`")
+                .value("replacement", ValueTypes.PATH);
         if (fields.has("prefix") != fields.has("replacement")) {
             fields.mistakes().add(fields.place(), "prefix and replacement must be set together", "both");
         }
@@ -112,10 +132,6 @@ final class RedirectReader {
 
     static Optional<String> scheme(String text) {
         return Stream.of("http", "https").filter(text::equals).findFirst();
-    }
-
-    private static Optional<Integer> status(String text) {
-        return ValueParsers.integer(text, 301, 308).filter(status -> status != 304 && status != 305 && status != 306);
     }
 
     private static Optional<String> location(String text) {

@@ -36,7 +36,9 @@ public final class RegexReader {
 
     /** Reads the field {@code regex}, if it is there. */
     static Optional<Pattern> read(MappingReader fields) {
-        return fields.value("regex", ValueParsers::any, EXPECTED).flatMap(text -> compile(text, fields));
+        return fields.about("A [regular expression](reference/routes.md#regular-expressions) in RE2 syntax.")
+                .value("regex", ValueType.text("regular expression", ValueParsers::any, EXPECTED))
+                .flatMap(text -> compile(text, fields));
     }
 
     private static Optional<Pattern> compile(String text, MappingReader fields) {

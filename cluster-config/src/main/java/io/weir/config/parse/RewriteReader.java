@@ -36,26 +36,29 @@ public final class RewriteReader {
     private static final Pattern CLASS = Pattern.compile("[2-5]xx");
 
     public static final PolicyKind<RewritePolicy> REWRITE = PolicyKind.of(
-            "rewrite",
-            RewritePolicy.class,
-            "a mapping with request and response",
-            RewriteReader::read,
-            Rule.ONCE_PER_ROUTE,
-            Rule.NEEDS_UPSTREAM,
-            Rule.VARIES_RESPONSES);
+                    "rewrite",
+                    RewritePolicy.class,
+                    "a mapping with request and response",
+                    RewriteReader::read,
+                    Rule.ONCE_PER_ROUTE,
+                    Rule.NEEDS_UPSTREAM,
+                    Rule.VARIES_RESPONSES)
+            .about("Changes the method, path, query, headers and status, with templates.");
 
     public static final PolicyKind<AddHeadersPolicy> ADD_HEADERS = PolicyKind.of(
-            "add-headers",
-            AddHeadersPolicy.class,
-            "a mapping with response",
-            RewriteReader::addHeaders,
-            Rule.ONCE_PER_ROUTE);
+                    "add-headers",
+                    AddHeadersPolicy.class,
+                    "a mapping with response",
+                    RewriteReader::addHeaders,
+                    Rule.ONCE_PER_ROUTE)
+            .about("Adds response headers that contain variables, such as the cache status.");
 
     private RewriteReader() {}
 
     static RewritePolicy read(String name, MappingReader fields) {
         Map<String, Template.Table> maps = TableReader.read(fields);
-        RequestEdits request = fields.child("request", "a mapping with method, path, query and headers")
+        RequestEdits request = fields.about("Changes requests before they are forwarded.")
+                .child("request", "a mapping with method, path, query and headers")
                 .map(child -> request(child, maps))
                 .orElse(RequestEdits.NONE);
         RewritePolicy policy = new RewritePolicy(name, request, responses(fields, maps), maps);
@@ -69,7 +72,14 @@ public final class RewriteReader {
     static AddHeadersPolicy addHeaders(String name, MappingReader fields) {
         Map<String, Template.Table> maps = TableReader.read(fields);
         String expected = "a mapping such as { X-Cache: \"{cache.status}\" }";
-        Map<String, Template> headers = new TemplateEditsReader(fields, HeaderEditTarget.RESPONSE, Map.of(), maps)
+        Map<String, Template> headers = new TemplateEditsReader(
+                        fields.about("The headers by their names, with"
+                                + " [templates](reference/policies/rewrite.md#templates) as values. They"
+                                + " are added beside headers of the same name. A header is left out if one"
+                                + " of its values is missing."),
+                        HeaderEditTarget.RESPONSE,
+                        Map.of(),
+                        maps)
                 .templates("response", EditKind.ADD);
         if (!fields.has("response")) {
             fields.missing("response", expected);
@@ -87,11 +97,22 @@ public final class RewriteReader {
     }
 
     private static RequestEdits request(MappingReader fields, Map<String, Template.Table> maps) {
-        Optional<String> method = fields.value("method", RewriteReader::method, METHOD);
+        Optional<String> method = fields.about(
+                        "The method that the backend gets. It cannot be `HEAD`,"
+                                + " `CONNECT` or `TRACE`, and `HEAD` requests keep their method.",
+                        "that of the client")
+                .value("method", ValueTypes.METHOD.parsedBy(RewriteReader::method, METHOD));
         Optional<Template> path = path(fields, maps);
         TemplateEdits query = TemplateEditsReader.query(fields, maps);
         Map<String, HeaderSecret> secrets = new LinkedHashMap<>();
-        TemplateEdits headers = TemplateEditsReader.read(fields, "headers", HeaderEditTarget.REQUEST, secrets, maps);
+        TemplateEdits headers = TemplateEditsReader.read(
+                fields.about("Changes the request's headers. Some headers [cannot be"
+                        + " edited](reference/policies/headers.md). Under `set`, a value"
+                        + " may be a [secret](reference/policies/headers.md#secrets)."),
+                "headers",
+                HeaderEditTarget.REQUEST,
+                secrets,
+                maps);
         Map<String, String> placeholders = new LinkedHashMap<>();
         secrets.forEach((name, secret) -> placeholders.put(name, secret.placeholder()));
         RequestEdits edits = new RequestEdits(
@@ -109,7 +130,11 @@ public final class RewriteReader {
 
     private static Optional<Template> path(MappingReader fields, Map<String, Template.Table> maps) {
         Mistakes mistakes = fields.mistakes();
-        return fields.value("path", ValueParsers::any, PATH)
+        return fields.about(
+                        "The path that the backend gets, as a"
+                                + " [template](reference/policies/rewrite.md#templates).",
+                        "that of the client, after the route's `path-rewrite`")
+                .value("path", ValueType.text("template", ValueParsers::any, PATH))
                 .flatMap(text -> TemplateReader.read(mistakes, fields.place("path"), text, false, maps))
                 .filter(template -> {
                     String reason = reason(template);
@@ -142,7 +167,10 @@ public final class RewriteReader {
 
     /** One mapping, or a list of them. */
     private static List<AnswerEdits> responses(MappingReader fields, Map<String, Template.Table> maps) {
-        if (fields.tree("response") instanceof SyntaxNode.Sequence) {
+        if (fields.about("Changes the responses of the backend. Of a list, all"
+                                + " entries that match are applied in order.")
+                        .tree("response")
+                instanceof SyntaxNode.Sequence) {
             if (fields.isEmptyList("response")) {
                 fields.mistake("response", "is empty", "at least one rule");
             }
@@ -157,9 +185,13 @@ public final class RewriteReader {
     }
 
     private static AnswerEdits response(MappingReader fields, Map<String, Template.Table> maps) {
-        List<Statuses> when =
-                fields.child("when", WHEN).map(RewriteReader::when).orElse(List.of());
-        Optional<Integer> status = fields.value("status", RewriteReader::status, STATUS);
+        List<Statuses> when = fields.about("The entry applies only to some responses.", "every response")
+                .child("when", WHEN)
+                .map(RewriteReader::when)
+                .orElse(List.of());
+        Optional<Integer> status = fields.about(
+                        "The status that the client gets. It cannot be 206 or 304.", "that of the backend")
+                .value("status", ValueType.of(RewriteReader::status, STATUS, new Syntax.WholeNumber(200, 599)));
         TemplateEdits headers = TemplateEditsReader.responseFields(fields, maps);
         fields.elsewhere("body", "a policy with transform").end();
         if (!fields.has("status") && !fields.has("headers")) {
@@ -169,7 +201,14 @@ public final class RewriteReader {
     }
 
     public static List<Statuses> when(MappingReader fields) {
-        List<Statuses> statuses = fields.oneOrMore("status", STATUSES, RewriteReader::statuses);
+        List<Statuses> statuses = fields.about("The backend's statuses to which this applies, such as `404` or `4xx`.")
+                .oneOrMore(
+                        "status",
+                        ValueType.of(
+                                RewriteReader::statuses,
+                                STATUSES,
+                                new Syntax.WholeNumber(200, 599),
+                                new Syntax.Words(List.of("2xx", "3xx", "4xx", "5xx"))));
         if (!fields.has("status") || fields.isEmptyList("status")) {
             fields.mistakes().add(fields.place(), "is not a condition", WHEN);
         }
@@ -215,11 +254,16 @@ public final class RewriteReader {
         }
 
         static TemplateEdits responseFields(MappingReader parent, Map<String, Template.Table> maps) {
-            return read(parent, "headers", HeaderEditTarget.UPSTREAM_RESPONSE, Map.of(), maps);
+            return read(
+                    parent.about("Changes the response's headers."),
+                    "headers",
+                    HeaderEditTarget.UPSTREAM_RESPONSE,
+                    Map.of(),
+                    maps);
         }
 
         static TemplateEdits query(MappingReader parent, Map<String, Template.Table> maps) {
-            return read(parent, "query", null, Map.of(), maps);
+            return read(parent.about("Changes the query parameters."), "query", null, Map.of(), maps);
         }
 
         /** @param secrets gets the request headers that are set from secrets */
@@ -235,10 +279,16 @@ public final class RewriteReader {
         }
 
         private TemplateEdits edits() {
-            List<String> remove =
-                    head == null ? fields.words("remove", PARAMETER, ValueParsers::queryName) : head.removed(fields);
-            TemplateEdits edits = new TemplateEdits(
-                    remove, renamed(), templates("set", EditKind.SET), templates("add", EditKind.ADD));
+            List<String> remove = head == null
+                    ? fields.about("The parameters that are removed first.")
+                            .words("remove", ValueTypes.QUERY_NAME.expecting(PARAMETER))
+                    : head.removed(fields);
+            Map<String, String> renamed = renamed();
+            fields.about("Values that are set after `rename`, in place of those with the same name."
+                    + " They are [templates](reference/policies/rewrite.md#templates).");
+            Map<String, Template> set = templates("set", EditKind.SET);
+            fields.about("Values that are added last, beside those with the same name. They are templates too.");
+            TemplateEdits edits = new TemplateEdits(remove, renamed, set, templates("add", EditKind.ADD));
             fields.end();
             return edits;
         }
@@ -264,24 +314,26 @@ public final class RewriteReader {
             Map<String, String> renamed = new LinkedHashMap<>();
             Map<String, String> seen = new TreeMap<>();
             List<String> targets = new ArrayList<>();
-            fields.pairs("rename", "a mapping of old names to new ones", (name, value, place) -> {
-                if (isGood(EditKind.RENAME, name, place) && isNew(name, seen, place)) {
-                    if (name(value).isEmpty()) {
-                        mistakes().add(place, "is renamed to an invalid name", names());
-                    } else if (head == HeaderEditTarget.REQUEST && plain(name).equals("cookie")) {
-                        mistakes().add(place, "contains the gateway's own cookies; it cannot be renamed", "");
-                    } else if (plain(name).equals(plain(value)) || targets.contains(plain(value))) {
-                        mistakes()
-                                .add(
-                                        place,
-                                        "is renamed to a name that is taken",
-                                        "unique new names that differ from the old ones");
-                    } else if (mayEdit(EditKind.RENAME, value, place)) {
-                        targets.add(plain(value));
-                        renamed.put(name, value);
-                    }
-                }
-            });
+            fields.about("The new names by the old ones. Names are changed after `remove`.")
+                    .pairs("rename", "a mapping of old names to new ones", (name, value, place) -> {
+                        if (isGood(EditKind.RENAME, name, place) && isNew(name, seen, place)) {
+                            if (name(value).isEmpty()) {
+                                mistakes().add(place, "is renamed to an invalid name", names());
+                            } else if (head == HeaderEditTarget.REQUEST
+                                    && plain(name).equals("cookie")) {
+                                mistakes().add(place, "contains the gateway's own cookies; it cannot be renamed", "");
+                            } else if (plain(name).equals(plain(value)) || targets.contains(plain(value))) {
+                                mistakes()
+                                        .add(
+                                                place,
+                                                "is renamed to a name that is taken",
+                                                "unique new names that differ from the old ones");
+                            } else if (mayEdit(EditKind.RENAME, value, place)) {
+                                targets.add(plain(value));
+                                renamed.put(name, value);
+                            }
+                        }
+                    });
             return renamed;
         }
 

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,10 +33,20 @@ final class RouteReader {
 
     /** @param targets takes the policy that responds for the route, if it has one */
     static Route read(MappingReader fields, Consumer<Policy> targets) {
-        String name = fields.reading().names().declare(NameRegistry.Kind.ROUTE, fields);
-        Optional<MappingReader> matching = fields.child("match", "a mapping such as { path: /search }");
-        int priority = fields.integer("priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
-        int rank = fields.integer("rank", 0, 0, MAX_RANK);
+        String name = fields.reading()
+                .names()
+                .declare(
+                        NameRegistry.Kind.ROUTE,
+                        fields.about("The name of the route, which logs, metrics and commands use."));
+        Optional<MappingReader> matching = fields.about("The conditions that a request must all meet.", "every request")
+                .child("match", "a mapping such as { path: /search }");
+        int priority = fields.about("Of the routes that match a request, [the one with the highest"
+                        + " priority](reference/routes.md#which-route-is-used) is used.")
+                .integer("priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
+        int rank = fields.about("Orders the routes that have [the same host and"
+                        + " path](reference/routes.md#which-route-is-used). Unlike each"
+                        + " further value of `priority`, it adds no lookup to requests.")
+                .integer("rank", 0, 0, MAX_RANK);
         Match match = matching.map(conditions -> match(conditions, priority, rank, 0))
                 .orElseGet(() -> new Match(
                         List.of(),
@@ -51,7 +60,8 @@ final class RouteReader {
                         priority,
                         new Match.Extras(
                                 rank, false, List.of(), List.of(), Optional.empty(), Optional.empty(), List.of())));
-        List<String> policies = policies(fields);
+        List<String> policies = policies(
+                fields.about("The names of the route's [policies](reference/policies/README.md), in any order."));
         for (PolicyKind<?> kind : PolicyKind.where(true)) {
             Optional<? extends Policy> target = kind.reader().apply("@" + kind.word() + "/" + name, fields);
             if (target.isPresent()) {
@@ -63,8 +73,9 @@ final class RouteReader {
         }
         SplitReader split = new SplitReader(match);
         Action written = ActionReader.read(fields, match, split);
-        Optional<StaticFilesReader> folder =
-                fields.child("files", StaticFilesReader.EXPECTED).map(StaticFilesReader::read);
+        Optional<StaticFilesReader> folder = fields.about("Serves the files of a folder.")
+                .child("files", StaticFilesReader.EXPECTED)
+                .map(StaticFilesReader::read);
         Action action = fields.reading()
                 .names()
                 .once(ForwardingReader.read(
@@ -83,8 +94,8 @@ final class RouteReader {
                         policies,
                         action,
                         rewrite,
-                        HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                        HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE),
+                        HeaderEditsReader.ofRequests(fields, "request-headers"),
+                        HeaderEditsReader.ofResponses(fields, "response-headers"),
                         folder.map(StaticFilesReader::files)));
         fields.reserved("metadata")
                 .elsewhere("cache", "a policy with cache, named in policies")
@@ -119,7 +130,13 @@ final class RouteReader {
 
     private static Match match(MappingReader fields, int priority, int rank, int negations) {
         List<String> hosts = hostsOrRegex(fields);
-        Optional<MappingReader> form = fields.json("path") instanceof SyntaxNode.Mapping
+        Optional<MappingReader> form = fields.about(
+                                        "The path: `/exact`, `/prefix/**` (which includes `/prefix`), or"
+                                                + " `/orders/{id}` with a parameter for one segment. `/` matches only `/`.",
+                                        "`/**`")
+                                .takes("path", ValueTypes.PATH)
+                                .json("path")
+                        instanceof SyntaxNode.Mapping
                 ? fields.child("path", PathPattern.EXPECTED)
                 : Optional.empty();
         Optional<String> literal = form.flatMap(RouteReader::literalPath);
@@ -130,11 +147,29 @@ final class RouteReader {
                         ? literal.or(() -> regex.map(RegexReader::enclosingPath))
                                 .orElse(EVERYTHING)
                         : path(fields, "path", EVERYTHING),
-                distinct(fields, "methods", ValueParsers.METHOD, ValueParsers::method),
-                fieldMatches(fields, "headers", ValueParsers.FIELD, ValueParsers::headerName),
-                fieldMatches(fields, "query", "a query parameter's name", ValueParsers::queryName),
+                distinct(
+                        fields.about(
+                                "The methods, in capitals. `GET` includes `HEAD`."
+                                        + " Requests with other methods get 405.",
+                                "every method"),
+                        "methods",
+                        ValueTypes.METHOD),
+                fieldMatches(
+                        fields.about("The headers that a request must have, as `{ NAME: value }` or as"
+                                + " a list. A name without a value only has to be present."),
+                        "headers",
+                        ValueTypes.HEADER),
+                fieldMatches(
+                        fields.about("The query parameters that a request must have, written like"
+                                + " `headers`. Of repeated parameters, the first counts."),
+                        "query",
+                        ValueTypes.QUERY_NAME),
                 listeners(fields),
-                fieldMatches(fields, "cookies", "a cookie's name", ValueParsers::headerName),
+                fieldMatches(
+                        fields.about("The cookies that a request must have, written like"
+                                + " `headers`. Of repeated cookies, the first counts."),
+                        "cookies",
+                        ValueTypes.COOKIE),
                 regex,
                 priority,
                 fields.reading().names().once(extras(fields, rank, negations)));
@@ -149,11 +184,29 @@ final class RouteReader {
     private static Match.Extras extras(MappingReader fields, int rank, int negations) {
         Match.Extras extras = new Match.Extras(
                 rank,
-                fields.flag("strict-methods", false),
-                distinct(fields, "sites", "a site's name", ValueParsers::name),
-                fields.oneOrMore("address", ValueParsers.NETWORK, ValueParsers::network),
-                fields.value("scheme", RedirectReader::scheme, "http or https"),
-                fields.child("uri", "a mapping such as { regex: '^/a[?]b' }").flatMap(RegexReader::only),
+                fields.about("`GET` does not include `HEAD`, and requests with other methods get 404.")
+                        .flag("strict-methods", false),
+                distinct(
+                        fields.about(
+                                "The [sites](reference/listeners.md#sites) of"
+                                        + " listeners on which the route matches.",
+                                "every site"),
+                        "sites",
+                        ValueTypes.NAME.expecting("a site's name")),
+                fields.about(
+                                "The networks in which the [client's"
+                                        + " address](reference/listeners.md#client-address) must be.",
+                                "every client")
+                        .oneOrMore("address", ValueTypes.NETWORK),
+                fields.about(
+                                "The scheme of the request. Behind a `trusted`"
+                                        + " proxy, `X-Forwarded-Proto` counts too.",
+                                "both")
+                        .value("scheme", ValueTypes.SCHEME),
+                fields.about("An expression for the path in normal form, followed by `?` and the"
+                                + " query as it was sent. Its groups are not available to templates.")
+                        .child("uri", "a mapping such as { regex: '^/a[?]b' }")
+                        .flatMap(RegexReader::only),
                 negations == MAX_NEGATIONS ? List.of() : negations(fields, negations + 1));
         extras.sites()
                 .forEach(name -> fields.reading().names().use(NameRegistry.Kind.SITE, name, fields.place("sites")));
@@ -169,7 +222,12 @@ final class RouteReader {
     /** One match, or a list of them. */
     private static List<Match> negations(MappingReader fields, int depth) {
         String expected = "a mapping of conditions, such as { methods: [GET] }";
-        List<MappingReader> all = fields.json("not") instanceof SyntaxNode.Sequence
+        List<MappingReader> all = fields.about("Excludes the requests that match these conditions, or one of several."
+                                        + " It may contain one more `not`, for a second condition on the same"
+                                        + " field. Other [spellings](reference/paths.md) of a path are not"
+                                        + " excluded, so give a path its own route to protect it.")
+                                .json("not")
+                        instanceof SyntaxNode.Sequence
                 ? fields.items("not", expected, (item, at) -> fields.item(item, at, expected))
                 : fields.child("not", expected).stream().toList();
         all.stream().filter(MappingReader::isEmpty).forEach(one -> one.mistakes()
@@ -179,8 +237,11 @@ final class RouteReader {
 
     /** {@code { exact }} or {@code { prefix }} as a pattern; empty if it has neither. */
     private static Optional<String> literalPath(MappingReader fields) {
-        Optional<String> exact = fields.value("exact", PathPattern::literal, PathPattern.LITERAL);
-        Optional<String> prefix = fields.value("prefix", PathPattern::literal, PathPattern.LITERAL);
+        Optional<String> exact = fields.about(
+                        "The whole path. A `*` in it is ordinary text. Use one of `exact`, `prefix` and `regex`.")
+                .value("exact", ValueTypes.PATH);
+        Optional<String> prefix = fields.about("This path and everything below it. A `*` in it is ordinary text.")
+                .value("prefix", ValueTypes.PATH);
         if (!fields.has("exact") && !fields.has("prefix")) {
             return Optional.empty();
         }
@@ -209,7 +270,11 @@ final class RouteReader {
 
     /** A list of names and {@code { regex }}, or one {@code { regex }}. */
     private static List<String> hostsOrRegex(MappingReader fields) {
-        SyntaxNode tree = fields.json("hosts");
+        SyntaxNode tree = fields.about(
+                        "The hosts, such as `api.example.com`. `*.example.com` stands for"
+                                + " one or more labels. One item may be a regular expression.",
+                        "every host")
+                .json("hosts");
         Set<String> hosts = new LinkedHashSet<>();
         List<Pattern> regexes = new ArrayList<>();
         if (tree instanceof SyntaxNode.Mapping) {
@@ -234,8 +299,9 @@ final class RouteReader {
         return List.copyOf(hosts);
     }
 
+    /** The caller says what they mean. */
     static List<String> hosts(MappingReader fields) {
-        return distinct(fields, "hosts", ValueParsers.HOST, ValueParsers::hostPattern);
+        return distinct(fields, "hosts", ValueTypes.HOST);
     }
 
     /** Reads a path pattern, with a specific error message. */
@@ -262,22 +328,28 @@ final class RouteReader {
     }
 
     private static List<String> listeners(MappingReader fields) {
-        List<String> names = distinct(fields, "listeners", "a listener's name", ValueParsers::name);
+        List<String> names = distinct(
+                fields.about("The listeners on which the route matches.", "every listener"),
+                "listeners",
+                ValueTypes.NAME.expecting("a listener's name"));
         names.forEach(
                 name -> fields.reading().names().use(NameRegistry.Kind.LISTENER, name, fields.place("listeners")));
         return names;
     }
 
-    /** The names of policies, each once. */
+    /** The names of policies, each once. The caller says what they apply to. */
     static List<String> policies(MappingReader fields) {
-        List<String> names = distinct(fields, "policies", "a policy's name", ValueParsers::name);
+        List<String> names = distinct(fields, "policies", ValueTypes.NAME.expecting("a policy's name"));
         names.forEach(name -> fields.reading().names().use(NameRegistry.Kind.POLICY, name, fields.place("policies")));
         return names;
     }
 
-    static List<String> distinct(
-            MappingReader fields, String field, String expected, Function<String, Optional<String>> parse) {
-        List<String> words = fields.words(field, expected, parse);
+    static List<String> distinct(MappingReader fields, String field, ValueType<String> type) {
+        return distinct(fields, field, fields.words(field, type));
+    }
+
+    /** Reports the words that the field has twice. */
+    static List<String> distinct(MappingReader fields, String field, List<String> words) {
         Set<String> once = new LinkedHashSet<>(words);
         if (once.size() < words.size()) {
             Set<String> seen = new HashSet<>();
@@ -289,15 +361,14 @@ final class RouteReader {
         return fields.reading().names().once(List.copyOf(once));
     }
 
-    private static List<Match.FieldMatch> fieldMatches(
-            MappingReader fields, String field, String expected, Function<String, Optional<String>> name) {
+    private static List<Match.FieldMatch> fieldMatches(MappingReader fields, String field, ValueType<String> name) {
         List<Match.FieldMatch> matches = new ArrayList<>();
         if (fields.tree(field) instanceof SyntaxNode.Mapping mapping) {
             mapping.entries().forEach((key, entry) -> {
                 ConfigLocation place = new ConfigLocation(
                         entry.keyAt(), fields.place(field).path().field(key));
                 if (name.apply(key).isEmpty()) {
-                    fields.mistakes().add(place, "\"" + key + "\" is not a name", expected);
+                    fields.mistakes().add(place, "\"" + key + "\" is not a name", name.expected());
                 }
                 if (entry.value() instanceof SyntaxNode.Scalar scalar && !scalar.absent()) {
                     matches.add(new Match.FieldMatch(key, Optional.of(scalar.text())));
@@ -309,19 +380,26 @@ final class RouteReader {
         } else {
             matches.addAll(fields.items(field, FIELD_MATCH, (item, path) -> {
                 if (item instanceof SyntaxNode.Scalar scalar) {
+                    fields.takesItems(field, name);
                     if (name.apply(scalar.text()).isEmpty()) {
-                        fields.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), expected);
+                        fields.mistakes()
+                                .add(new ConfigLocation(item.at(), path), "is " + item.kind(), name.expected());
                     }
                     return new Match.FieldMatch(scalar.text(), Optional.empty());
                 }
                 MappingReader pair = MappingReader.of(fields.reading(), item, path, FIELD_MATCH);
-                String of = pair.required("name", name, expected, "");
-                Optional<String> value = pair.value("value", ValueParsers::any, "text");
+                String of = pair.about("The name of the header, parameter or cookie.")
+                        .required("name", name, "");
+                Optional<String> value = pair.about("The value that it must have. Without `value` and"
+                                + " `regex`, it only has to be present.")
+                        .value("value", ValueTypes.TEXT);
                 Optional<Pattern> regex = RegexReader.read(pair);
                 if (value.isPresent() && regex.isPresent()) {
                     pair.mistake("regex", "cannot be combined with value", "one of the two");
                 }
-                boolean any = pair.flag("any", false);
+                boolean any = pair.about("Each occurrence counts, and not only the first. So do the items of a"
+                                + " header that are separated by commas, and the parameters after `;`.")
+                        .flag("any", false);
                 if (any && !pair.has("value") && !pair.has("regex")) {
                     pair.mistake("any", "has no effect without a value or a regex", "one of the two as well");
                 }
@@ -346,7 +424,8 @@ final class RouteReader {
 
         private static final String TARGET = "a mapping such as { upstream: orders, weight: 95 }";
         private static final String TO = "an upstream's name, or a list of { upstream, weight }";
-        private static final Map<String, Boolean> REDIRECTS = Map.of("rewrite", true, "keep", false);
+        private static final ValueType<Boolean> REDIRECTS =
+                ValueType.either("rewrite", "keep").expecting("rewrite or keep");
         private static final int MAX_TARGETS = 100;
         static final int MAX_WEIGHT = 1_000_000;
         private static final int MAX_BODY_LENGTH = 64 * 1024;
@@ -355,7 +434,12 @@ final class RouteReader {
 
         /** Exactly one of the three, unless the route has files. */
         static Action read(MappingReader fields, Match match, SplitReader split) {
-            if (!fields.has("to")) {
+            if (!fields.about("The upstream that gets the requests, or several by weight. Items can"
+                            + " have [their own action and"
+                            + " changes](reference/routes.md#splits-with-different-handling). A"
+                            + " route has exactly one of `to`, `redirect`, `respond`, `files`,"
+                            + " `portal` and `token-endpoint`.")
+                    .has("to")) {
                 fields.tree("to"); // lists it among the known fields
             }
             Optional<Action> forward = fields.has("to")
@@ -405,7 +489,7 @@ final class RouteReader {
 
         private static Action.Forward forward(MappingReader fields, Supplier<List<Action.Target>> list) {
             ReadContext reading = fields.reading();
-            SyntaxNode tree = fields.tree("to");
+            SyntaxNode tree = fields.takes("to", ValueTypes.UPSTREAM).tree("to");
             if (tree instanceof SyntaxNode.Scalar scalar) {
                 reading.names().use(NameRegistry.Kind.UPSTREAM, scalar.text(), fields.place("to"));
                 return new Action.Forward(List.of(new Action.Target(scalar.text(), 1)));
@@ -418,8 +502,9 @@ final class RouteReader {
         }
 
         private static Action.Target target(MappingReader fields, Set<String> seen) {
-            String upstream = fields.required("upstream", ValueParsers::name, "an upstream's name", "");
-            int weight = fields.integer("weight", 1, 0, MAX_WEIGHT);
+            String upstream = fields.about("The upstream.").required("upstream", ValueTypes.UPSTREAM, "");
+            int weight = fields.about("The upstream's share of the traffic, relative to the other weights.")
+                    .integer("weight", 1, 0, MAX_WEIGHT);
             fields.end();
             if (!upstream.isEmpty()) {
                 fields.reading().names().use(NameRegistry.Kind.UPSTREAM, upstream, fields.place("upstream"));
@@ -431,15 +516,20 @@ final class RouteReader {
         }
 
         static Optional<Action> respondOf(MappingReader parent) {
-            return parent.child("respond", "a mapping such as { status: 200, body: pong }")
+            return parent.about("Responds with a fixed text.")
+                    .child("respond", "a mapping such as { status: 200, body: pong }")
                     .map(ActionReader::respond);
         }
 
         private static Action respond(MappingReader fields) {
-            int status = fields.integer("status", 200, 200, 599);
-            String body = fields.value("body", ValueParsers::any, "text").orElse("");
-            String type = fields.value("content-type", ValueParsers::headerValue, "a media type, e.g. text/plain")
-                    .orElse(TEXT);
+            int status = fields.about("The status of the response.").integer("status", 200, 200, 599);
+            String body =
+                    fields.about("The body, of at most 65,536 characters.").valueOr("body", ValueTypes.TEXT, "");
+            String type = fields.about("The media type of the body.")
+                    .valueOr(
+                            "content-type",
+                            ValueType.text("media type", ValueParsers::headerValue, "a media type, e.g. text/plain"),
+                            TEXT);
             fields.elsewhere("file", "files of the route, in place of respond")
                     .elsewhere("headers", "response-headers of the route")
                     .end();
@@ -454,9 +544,15 @@ final class RouteReader {
 
         /** {@code { strip-prefix: /x }} or {@code { prefix: /x, replacement: /y }}; {@code path} is what the route matches. */
         static Optional<Rewrite> rewrite(MappingReader parent, Optional<PathPattern> path) {
-            Optional<Boolean> redirects =
-                    parent.value("redirects", text -> Optional.ofNullable(REDIRECTS.get(text)), "rewrite or keep");
+            Optional<Boolean> redirects = parent.about(
+                            "With `rewrite`, the [URLs and cookies in"
+                                    + " responses](reference/routes.md#location-of-rewritten-paths) are mapped"
+                                    + " back to the public address.",
+                            "`rewrite` if the path or the host is changed")
+                    .value("redirects", REDIRECTS);
             return parent.renamed("rewrite", "path-rewrite")
+                    .about("Replaces whole segments at the start of the path before the request is forwarded."
+                            + " For other changes, use the policy [rewrite](reference/policies/rewrite.md).")
                     .child("path-rewrite", "{ strip-prefix: /x } or { prefix: /x, replacement: /y }")
                     .map(fields -> rewriteOf(fields, path, redirects))
                     .or(() -> redirects.map(Rewrite::identity));
@@ -464,10 +560,20 @@ final class RouteReader {
 
         private static Rewrite rewriteOf(
                 MappingReader fields, Optional<PathPattern> path, Optional<Boolean> redirects) {
-            Optional<String> strip = prefix(fields, "strip-prefix", path);
-            Optional<String> prefix = prefix(fields, "prefix", path);
-            Optional<String> replacement = fields.value("replacement", PathPattern::literal, PathPattern.LITERAL);
-            boolean maps = fields.value("map-location", ValueParsers::bool, ValueParsers.TRUTH)
+            Optional<String> strip = prefix(
+                    fields.about("This prefix is removed. Use either `strip-prefix` or `prefix`."),
+                    "strip-prefix",
+                    path);
+            Optional<String> prefix = prefix(fields.about("This prefix is replaced by `replacement`."), "prefix", path);
+            Optional<String> replacement = fields.about(
+                            "The path that takes the place of `prefix`. With the prefix `/`,"
+                                    + " the replacement `/base` turns `/x` into `/base/x` and `/` into"
+                                    + " `/base`, while `/base/` turns `/` into `/base/`.",
+                            "required with `prefix`")
+                    .value("replacement", ValueTypes.PATH);
+            boolean maps = fields.about(
+                            "The same as `redirects`: `true` is `rewrite`, and `false` is `keep`.", "`true`")
+                    .value("map-location", ValueTypes.BOOLEAN)
                     .or(() -> redirects)
                     .orElse(true);
             if (redirects.isPresent() && redirects.get() != maps) {
@@ -486,7 +592,7 @@ final class RouteReader {
         }
 
         static Optional<String> prefix(MappingReader fields, String field, Optional<PathPattern> path) {
-            Optional<String> prefix = fields.value(field, PathPattern::literal, PathPattern.LITERAL);
+            Optional<String> prefix = fields.value(field, ValueTypes.PATH);
             if (prefix.isPresent() && path.isPresent() && !path.get().beginsWith(prefix.get())) {
                 String message = "is not a prefix of the path " + path.get().text();
                 fields.mistake(field, message, "a prefix of every matching path");

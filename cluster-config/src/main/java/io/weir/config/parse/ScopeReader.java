@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Reads {@code defaults.parts}. */
@@ -21,30 +20,66 @@ final class ScopeReader {
 
     static Map<String, Scope> ofParts(MappingReader defaults) {
         Map<String, Scope> scopes = new LinkedHashMap<>();
-        defaults.items("parts", PART, (item, at) -> {
-            MappingReader part = defaults.item(item, at, PART);
-            String name = part.required("name", ValueParsers::name, "the name of a part", "");
-            Scope scope = new Scope(
-                    list(part, "hosts", ValueParsers.HOST, ValueParsers::hostPattern),
-                    list(
-                            part,
-                            "paths",
-                            "a prefix such as /shop, or / for all",
-                            text -> text.equals("/") ? Optional.of("") : Scope.prefix(text)),
-                    names(part, "consumer-groups", "a group"),
-                    list(part, "consumers", "a name, which may end in *", text -> Optional.of(text)
-                            .filter(CONSUMERS.asMatchPredicate())),
-                    names(part, "plans", "a plan"),
-                    names(part, "upstreams", "an upstream"),
-                    names(part, "policies", "a policy"),
-                    list(part, "fields", "a list and a field, such as consumers.metadata", text -> Optional.of(text)
-                            .filter(FIELD.asMatchPredicate())));
-            if (scopes.put(name, scope) != null) {
-                part.mistake("name", "appears twice", "each part once");
-            }
-            part.end();
-            return name;
-        });
+        defaults.about("The [scopes](reference/changes.md#tokens-for-one-part) of the"
+                        + " tokens that may change only one part of the configuration.")
+                .items("parts", PART, (item, at) -> {
+                    MappingReader part = defaults.item(item, at, PART);
+                    String name = part.about("The part.")
+                            .required("name", ValueTypes.NAME.expecting("the name of a part"), "");
+                    Scope scope = new Scope(
+                            list(
+                                    part.about(
+                                            "The hosts that the part's routes and APIs may claim. A"
+                                                    + " part needs `hosts` or `paths` to have routes.",
+                                            "any host, if there are `paths`"),
+                                    "hosts",
+                                    ValueTypes.HOST),
+                            list(
+                                    part.about(
+                                            "The prefixes at or below which the part's routes"
+                                                    + " and APIs may be. `/` stands for all paths.",
+                                            "any path, if there are `hosts`"),
+                                    "paths",
+                                    ValueType.text(
+                                            "path",
+                                            text -> text.equals("/") ? Optional.of("") : Scope.prefix(text),
+                                            "a prefix such as /shop, or / for all")),
+                            names(
+                                    part.about("The groups that the part's consumers may have."
+                                            + " Each consumer needs at least one of them."),
+                                    "consumer-groups",
+                                    "a group"),
+                            list(
+                                    part.about(
+                                            "The names of the consumers that the part may add. A name may end in `*`.",
+                                            "the part's name with `-*`"),
+                                    "consumers",
+                                    ValueType.text(
+                                            "text",
+                                            text -> Optional.of(text).filter(CONSUMERS.asMatchPredicate()),
+                                            "a name, which may end in *")),
+                            names(part.about("The plans that the part's consumers may have."), "plans", "a plan"),
+                            names(
+                                    part.about("The upstreams of other parts that the part may use."),
+                                    "upstreams",
+                                    "an upstream"),
+                            names(
+                                    part.about(
+                                            "The policies of other parts that the part's routes may use.",
+                                            "those of `main`"),
+                                    "policies",
+                                    "a policy"),
+                            list(
+                                    part.about("Further fields that the part may set, such as `consumers.metadata`."),
+                                    "fields",
+                                    ValueType.matching(
+                                            "field", FIELD, "a list and a field, such as consumers.metadata")));
+                    if (scopes.put(name, scope) != null) {
+                        part.mistake("name", "appears twice", "each part once");
+                    }
+                    part.end();
+                    return name;
+                });
         return Collections.unmodifiableMap(scopes);
     }
 
@@ -52,18 +87,28 @@ final class ScopeReader {
         return list(
                 fields,
                 field,
-                "the name of " + of + ", or \"*\" for all",
-                text -> text.equals(Scope.ANY) ? Optional.of(text) : ValueParsers.name(text));
+                ValueTypes.NAME
+                        .also(new Syntax.Words(List.of(Scope.ANY)))
+                        .parsedBy(
+                                text -> text.equals(Scope.ANY) ? Optional.of(text) : ValueParsers.name(text),
+                                "the name of " + of + ", or \"*\" for all"));
     }
 
     static List<String> groups(MappingReader fields) {
-        return list(fields, "consumer-groups", "the name of a group", ValueParsers::name);
+        return list(
+                fields.about(
+                        "Confines the policy to these groups, for credentials that one team"
+                                + " controls. A caller with the name of a consumer outside them is"
+                                + " rejected, and other groups that a token claims are dropped. A"
+                                + " caller that is no consumer has limits of its own.",
+                        "all groups"),
+                "consumer-groups",
+                ValueTypes.NAME.expecting("the name of a group"));
     }
 
     /** An empty list could be read as none or as all. */
-    private static List<String> list(
-            MappingReader fields, String field, String expected, Function<String, Optional<String>> parse) {
-        List<String> items = RouteReader.distinct(fields, field, expected, parse);
+    private static List<String> list(MappingReader fields, String field, ValueType<String> type) {
+        List<String> items = RouteReader.distinct(fields, field, type);
         if (fields.isEmptyList(field)) {
             fields.mistake(field, "is empty", "at least one item, or no such field");
         }

@@ -3,13 +3,11 @@ package io.weir.config.parse;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.Replay;
 import io.weir.config.model.Credential.Signature;
-import io.weir.config.model.EnumNames;
 import io.weir.config.model.SignatureAlgorithm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Reads a policy's {@code signature}. */
@@ -20,7 +18,7 @@ final class SignatureReader {
             + String.join(
                     ", ",
                     Signature.ALGORITHMS.stream().map(SignatureAlgorithm::word).toList());
-    static final String BODY = "a size from 1B to 16MiB";
+
     private static final Set<String> DERIVED =
             Set.of("@method", "@target-uri", "@authority", "@scheme", "@request-target", "@path", "@query");
     private static final Pattern FIELDS = Pattern.compile("[!#$%&'*+.^_`|~0-9a-z-]{1,200}");
@@ -30,36 +28,59 @@ final class SignatureReader {
     private static final Duration MAX_LEEWAY = Duration.ofMinutes(5);
     private static final int MAX_BODY_BYTES = 16 * 1024 * 1024;
 
+    static final ValueType<Duration> AGE =
+            ValueType.duration(Duration.ofSeconds(1), MAX_DURATION).expecting("a duration from 1s to 24h");
+    static final ValueType<Integer> BODY = ValueType.size(1, MAX_BODY_BYTES)
+            .parsedBy(SignatureReader::body, "a size from 1B to 16MiB")
+            .spelledBy(bytes -> Units.size(bytes));
+
     private SignatureReader() {}
 
     static Optional<Credential> read(MappingReader fields) {
-        boolean needsNonce = fields.value("nonce", ValueParsers.either("required", "optional"), "required or optional")
-                .orElse(false);
+        boolean needsNonce = fields.about("Whether a signature needs a nonce.")
+                .valueOr("nonce", ValueType.either("required", "optional"), false);
         Signature signature = new Signature(
-                listed(fields, "components", COMPONENT, SignatureReader::component, Signature.COMPONENTS),
-                listed(fields, "algorithms", ALGORITHM, SignatureReader::algorithm, Signature.ALGORITHMS),
-                fields.value("max-age", SignatureReader::age, "a duration from 1s to 24h")
-                        .orElse(Signature.MAX_AGE),
-                fields.value("leeway", SignatureReader::leeway, "a duration of at most 5m")
-                        .orElse(Signature.LEEWAY),
-                fields.value("tag", SignatureReader::quotable, "printable ASCII text"),
-                fields.value("label", text -> ValueParsers.matching(KEYS, text), "a label such as sig1"),
+                listed(
+                        fields.about("What must be signed: `@method`, `@target-uri`, `@authority`, `@scheme`,"
+                                + " `@request-target`, `@path`, `@query`, or headers in lower case. Equivalent"
+                                + " components are accepted, such as `@authority`, `@path` and `@query` for"
+                                + " `@target-uri`. `content-digest` is required only for requests with a body."),
+                        "components",
+                        ValueType.text("component", SignatureReader::component, COMPONENT),
+                        Signature.COMPONENTS),
+                listed(
+                        fields.about("The accepted algorithms."),
+                        "algorithms",
+                        ValueType.oneOf(Signature.ALGORITHMS, SignatureAlgorithm::word)
+                                .expecting(ALGORITHM),
+                        Signature.ALGORITHMS),
+                fields.about("A signature is rejected when this much time has passed since its"
+                                + " `created`, which it must have. `expires` is checked too.")
+                        .valueOr("max-age", AGE, Signature.MAX_AGE),
+                fields.about("How far the client's clock may be from the node's.")
+                        .valueOr("leeway", ValueType.duration(Duration.ZERO, MAX_LEEWAY), Signature.LEEWAY),
+                fields.about("Only signatures with this tag are checked.", "any tag")
+                        .value("tag", ValueType.text("text", SignatureReader::quotable, "printable ASCII text")),
+                fields.about("Only the signature with this label is checked.", "the first signature with a known key")
+                        .value("label", ValueType.matching("label", KEYS, "a label such as sig1")),
                 needsNonce,
-                fields.value("replay", text -> replay(text, List.of(Replay.values())), "allow, nonce or refuse")
-                        .orElse(Replay.NONCE),
-                fields.value("body", SignatureReader::body, BODY).orElse(Signature.MAX_BODY_BYTES));
+                fields.about("Which requests are accepted only once, over all nodes: none"
+                                + " (`allow`), those with a nonce (`nonce`), or all (`refuse`).")
+                        .valueOr("replay", ValueType.oneOf(Replay.values()), Replay.NONCE),
+                fields.about("The largest body whose `Content-Digest` is checked. The"
+                                + " body is held in memory, and a larger one gets 413.")
+                        .valueOr("body", BODY, Signature.MAX_BODY_BYTES));
         fields.end();
         return Optional.of(signature);
     }
 
     /** The field's values, or the default if it is absent. */
-    static <T> List<T> listed(
-            MappingReader fields, String field, String expected, Function<String, Optional<T>> parse, List<T> usual) {
-        List<T> words = fields.words(field, expected, parse);
-        if (fields.has(field) && words.isEmpty()) {
-            fields.mistake(field, "is empty", expected);
+    static <T> List<T> listed(MappingReader fields, String field, ValueType<T> type, List<T> usual) {
+        List<T> words = fields.wordsOr(field, type, usual);
+        if (words.isEmpty()) {
+            fields.mistake(field, "is empty", type.expected());
         }
-        return fields.has(field) ? words : usual;
+        return words;
     }
 
     private static Optional<String> component(String text) {
@@ -71,23 +92,7 @@ final class SignatureReader {
         return ValueParsers.matching(FIELDS, text);
     }
 
-    private static Optional<SignatureAlgorithm> algorithm(String text) {
-        return SignatureAlgorithm.of(text).filter(Signature.ALGORITHMS::contains);
-    }
-
-    static Optional<Duration> age(String text) {
-        return Units.duration(text).filter(age -> age.toSeconds() >= 1 && age.compareTo(MAX_DURATION) <= 0);
-    }
-
-    private static Optional<Duration> leeway(String text) {
-        return Units.duration(text).filter(leeway -> leeway.compareTo(MAX_LEEWAY) <= 0);
-    }
-
-    static Optional<Replay> replay(String text, List<Replay> possible) {
-        return possible.stream().filter(one -> EnumNames.of(one).equals(text)).findFirst();
-    }
-
-    static Optional<Integer> body(String text) {
+    private static Optional<Integer> body(String text) {
         return Units.size(text).stream()
                 .filter(size -> size >= 1 && size <= MAX_BODY_BYTES)
                 .mapToObj(size -> (int) size)

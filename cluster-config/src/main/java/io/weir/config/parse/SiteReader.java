@@ -34,16 +34,33 @@ final class SiteReader {
         if (listener.has("sites") && listener.has("tcp") && tls.isEmpty()) {
             listener.mistake("sites", "has no effect on a listener with tcp and without tls", "tcp.sni");
         }
-        return listener.items("sites", SITE, (item, path) -> reader.site(listener.item(item, path, SITE)));
+        return listener.about("Groups of hosts that have their own certificates and routes.")
+                .items("sites", SITE, (item, path) -> reader.site(listener.item(item, path, SITE)));
     }
 
     private Site site(MappingReader fields) {
         Site site = new Site(
-                fields.reading().names().declare(NameRegistry.Kind.SITE, fields),
-                RouteReader.hosts(fields),
+                fields.reading()
+                        .names()
+                        .declare(
+                                NameRegistry.Kind.SITE,
+                                fields.about("The name of the site. It is unique among the sites of all listeners.")),
+                RouteReader.hosts(fields.about(
+                        "The hosts of the site, such as `shop.example.com`."
+                                + " `*.example.com` stands for one or more labels.",
+                        "all other hosts")),
                 RouteReader.distinct(
-                        fields, "certificates", "the name of one of the listener's certificates", ValueParsers::name),
-                fields.child("client", "a mapping such as { trust: \"file:ca.pem\", mode: required }")
+                        fields.about(
+                                "Names from `tls.certificates`, for clients whose SNI belongs to the"
+                                        + " site. They get one that covers the host, or else the first.",
+                                "the listener chooses"),
+                        "certificates",
+                        ValueTypes.NAME.expecting("the name of one of the listener's certificates")),
+                fields.about(
+                                "Asks the clients of this site alone for a"
+                                        + " certificate. It is not available with `h3` or `tcp`.",
+                                "that of the listener")
+                        .child("client", "a mapping such as { trust: \"file:ca.pem\", mode: required }")
                         .map(ListenerReader::client));
         fields.end();
         if (site.client().isPresent() && !allowsClient) {

@@ -37,11 +37,17 @@ final class SplitReader {
     }
 
     Action.Target item(MappingReader fields) {
-        Optional<String> upstream = fields.value("upstream", ValueParsers::name, "an upstream's name");
+        Optional<String> upstream = fields.about(
+                        "The upstream. An item may have `redirect` or `respond` in its place; the"
+                                + " route's policies then apply, except those that need an upstream.")
+                .value("upstream", ValueTypes.UPSTREAM);
         upstream.ifPresent(
                 name -> fields.reading().names().use(NameRegistry.Kind.UPSTREAM, name, fields.place("upstream")));
-        Action.Target target =
-                new Action.Target(upstream.orElse(""), fields.integer("weight", 1, 0, ActionReader.MAX_WEIGHT));
+        Action.Target target = new Action.Target(
+                upstream.orElse(""),
+                fields.about("The item's share of the requests, relative to the other"
+                                + " weights. If all weights are 0, requests get 503.")
+                        .integer("weight", 1, 0, ActionReader.MAX_WEIGHT));
         Optional<Action> respond = ActionReader.respondOf(fields);
         Optional<Action> local = RedirectReader.read(fields, match).or(() -> respond);
         items.add(new Item(
@@ -50,8 +56,14 @@ final class SplitReader {
                 local,
                 ForwardingReader.host(fields),
                 ActionReader.rewrite(fields, PathPattern.of(match.path())),
-                HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE)));
+                HeaderEditsReader.read(
+                        fields.about("Changes the headers of this item's requests, after the route's own changes."),
+                        "request-headers",
+                        HeaderEditTarget.REQUEST),
+                HeaderEditsReader.read(
+                        fields.about("Changes the headers of this item's responses, after the route's own changes."),
+                        "response-headers",
+                        HeaderEditTarget.RESPONSE)));
         fields.end();
         long actions =
                 Stream.of("upstream", "redirect", "respond").filter(fields::has).count();

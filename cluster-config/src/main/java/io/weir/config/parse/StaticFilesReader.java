@@ -24,28 +24,42 @@ record StaticFilesReader(StaticFiles files, Action fallback) {
     private static final int NOT_FOUND = 404;
 
     static StaticFilesReader read(MappingReader fields) {
-        String root = fields.required("root", text -> ValueParsers.matching(ROOT, text), "a folder, e.g. /var/www", "");
-        List<String> index = fields.has("index") && fields.isEmptyList("index")
-                ? List.of()
-                : fields.oneOrMore(
-                        "index", "a file's name, e.g. index.html", text -> ValueParsers.matching(FILE_NAME, text));
-        List<String> suffixes = fields.oneOrMore(
-                "suffixes", "an extension with its dot, e.g. .html", text -> ValueParsers.matching(SUFFIX, text));
-        String fallback = fields.value(
+        String root = fields.about("The folder. The request's path is appended to it, after `path-rewrite` and"
+                        + " [rewrite](reference/policies/rewrite.md). A relative path starts at the"
+                        + " configuration file. While the folder is missing, so are all its files.")
+                .required("root", ValueType.matching("path", ROOT, "a folder, e.g. /var/www"), "");
+        List<String> index = fields.about(
+                        "The file for a path that ends with `/`. A request for such a"
+                                + " folder without the slash gets 301. With `[]`, there is none.",
+                        "`index.html`")
+                .oneOrMore("index", ValueType.matching("file name", FILE_NAME, "a file's name, e.g. index.html"));
+        List<String> suffixes = fields.about("Extensions that are tried if the path names no file. With"
+                        + " `.html`, the path `/about` gets `about.html`.")
+                .oneOrMore(
+                        "suffixes", ValueType.matching("extension", SUFFIX, "an extension with its dot, e.g. .html"));
+        String fallback = fields.about("What a path without a file gets: another file, a status, or the response of an"
+                        + " upstream. A file is sent with `Cache-Control: no-cache`. An upstream also gets"
+                        + " WebSockets and all methods except `GET` and `HEAD`, which otherwise get 405.")
+                .valueOr(
                         "fallback",
-                        StaticFilesReader::fallback,
-                        "a file such as /index.html, a status from 400 to 599, or an upstream's name")
-                .orElse(String.valueOf(NOT_FOUND));
+                        ValueType.text(
+                                "`/FILE`, 400 to 599, name of an upstream",
+                                StaticFilesReader::fallback,
+                                "a file such as /index.html, a status from 400 to 599, or an upstream's name"),
+                        String.valueOf(NOT_FOUND));
         StaticFiles files = new StaticFiles(
                 root,
                 fields.has("index") ? index : List.of("index.html"),
                 suffixes,
                 Optional.of(fallback).filter(text -> text.startsWith("/")),
-                fields.flag("precompressed", false),
-                fields.value("cache-control", ValueParsers::nonEmptyHeaderValue, "a value such as max-age=3600")
-                        .orElse(""),
+                fields.about("Clients that accept the encoding get `NAME.br`,"
+                                + " `NAME.zst` or `NAME.gz`. `NAME` itself must exist too.")
+                        .flag("precompressed", false),
+                fields.about("The `Cache-Control` header of the files.")
+                        .valueOr("cache-control", ValueTypes.ASCII.expecting("a value such as max-age=3600"), ""),
                 types(fields),
-                fields.flag("forbid-folders", false));
+                fields.about("A folder without an index gets 403 instead of the fallback, as in nginx.")
+                        .flag("forbid-folders", false));
         fields.end();
         if (isStatus(fallback) || files.fallbackFile().isPresent()) {
             int status = isStatus(fallback) ? Integer.parseInt(fallback) : NOT_FOUND;
@@ -69,13 +83,21 @@ record StaticFilesReader(StaticFiles files, Action fallback) {
     private static Map<String, String> types(MappingReader fields) {
         String expected = "an extension without its dot and a media type, e.g. { mjs: text/javascript }";
         Map<String, String> types = new HashMap<>();
-        fields.pairs("types", expected, (extension, type, place) -> {
-            if (!EXTENSION.matcher(extension).matches()
-                    || !MEDIA_TYPE.matcher(type).matches()) {
-                fields.mistakes().add(place, "is \"" + extension + ": " + type + "\"", expected);
-            }
-            types.put(extension.toLowerCase(Locale.ROOT), type);
-        });
+        fields.about(
+                        "Further media types by the extensions of files. The key `\"*\"` stands for"
+                                + " unknown extensions, which are otherwise `application/octet-stream`.",
+                        "the usual types of the web")
+                .typedPairs(
+                        "types",
+                        expected,
+                        ValueType.matching("media type", MEDIA_TYPE, expected),
+                        (extension, type, place) -> {
+                            if (!EXTENSION.matcher(extension).matches()
+                                    || !MEDIA_TYPE.matcher(type).matches()) {
+                                fields.mistakes().add(place, "is \"" + extension + ": " + type + "\"", expected);
+                            }
+                            types.put(extension.toLowerCase(Locale.ROOT), type);
+                        });
         return types;
     }
 }

@@ -18,33 +18,41 @@ final class TableReader {
     /** By name, in the order of the file. */
     static Map<String, Template.Table> read(MappingReader policy) {
         Map<String, Template.Table> tables = new LinkedHashMap<>();
-        policy.items("maps", TABLE, (item, path) -> {
-            MappingReader fields = policy.item(item, path, TABLE);
-            String name = fields.required("name", ValueParsers::name, ValueParsers.NAME, "");
-            if (tables.putIfAbsent(name, table(fields)) != null && !name.isEmpty()) {
-                fields.mistake("name", "\"" + name + "\" appears twice", "each name once");
-            }
-            return name;
-        });
+        policy.about("[Tables](reference/policies/rewrite.md#maps) that turn a part of the"
+                        + " request into a value, which templates use as `{map.NAME}`.")
+                .items("maps", TABLE, (item, path) -> {
+                    MappingReader fields = policy.item(item, path, TABLE);
+                    String name = fields.about("The name of the map.").required("name", ValueTypes.NAME, "");
+                    if (tables.putIfAbsent(name, table(fields)) != null && !name.isEmpty()) {
+                        fields.mistake("name", "\"" + name + "\" appears twice", "each name once");
+                    }
+                    return name;
+                });
         return tables;
     }
 
     private static Template.Table table(MappingReader fields) {
-        String text = fields.required("from", ValueParsers::any, "a template such as {request.host}", "");
+        String text = fields.about("The template whose text is looked up, such as `{request.host}`.")
+                .required(
+                        "from", ValueType.text("template", ValueParsers::any, "a template such as {request.host}"), "");
         Template from = TemplateReader.read(fields.mistakes(), fields.place("from"), text, false)
                 .orElse(new Template(List.of()));
         Map<String, String> exact = new LinkedHashMap<>();
-        fields.pairs("values", "a mapping of keys to values", (key, value, place) -> {
-            exact.put(key, value);
-            if (value(value).isEmpty()) {
-                fields.mistakes().add(place, "has an invalid value", ValueParsers.VALUE);
-            }
-        });
-        List<Map.Entry<Pattern, String>> regexes =
-                fields.items("regexes", REGEX, (item, path) -> regex(fields.item(item, path, REGEX))).stream()
-                        .flatMap(Optional::stream)
-                        .toList();
-        Optional<String> otherwise = fields.value("default", TableReader::value, ValueParsers.VALUE);
+        fields.about("The results by the text. These are tried first.", "required without `regexes`")
+                .pairs("values", "a mapping of keys to values", (key, value, place) -> {
+                    exact.put(key, value);
+                    if (value(value).isEmpty()) {
+                        fields.mistakes().add(place, "has an invalid value", ValueParsers.VALUE);
+                    }
+                });
+        List<Map.Entry<Pattern, String>> regexes = fields
+                .about("Expressions that are tried in order if `values` does not have the text.")
+                .items("regexes", REGEX, (item, path) -> regex(fields.item(item, path, REGEX)))
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
+        Optional<String> otherwise = fields.about("The result for all other texts. The maps of a redirect need it.")
+                .value("default", ValueType.text("text", TableReader::value, ValueParsers.VALUE));
         fields.end();
         if (!fields.has("values") && !fields.has("regexes")) {
             fields.missing("values", "a mapping of keys to values, or regexes");
@@ -53,7 +61,8 @@ final class TableReader {
     }
 
     private static Optional<Map.Entry<Pattern, String>> regex(MappingReader fields) {
-        String value = fields.required("value", TableReader::value, ValueParsers.VALUE, "");
+        String value = fields.about("The result if the expression matches.")
+                .required("value", ValueType.text("text", TableReader::value, ValueParsers.VALUE), "");
         return RegexReader.only(fields).map(regex -> Map.entry(regex, value));
     }
 

@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -15,7 +16,30 @@ public final class Units {
     private static final Pattern RATE = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,17})?)\\s*/\\s*([a-z]+)");
     private static final Pattern PERCENT = Pattern.compile("(\\d{1,3})\\s*%");
     private static final Pattern SHARE = Pattern.compile("(\\d{1,3}(?:\\.\\d{1,4})?)\\s*%");
-    private static final Duration MAX_DURATION = Duration.ofDays(365);
+
+    static final Duration MAX_DURATION = Duration.ofDays(365);
+    static final long MAX_SIZE = 1L << 50;
+
+    /** By the unit of a duration. */
+    static final Map<String, Long> NANOS = Map.of(
+            "us", 1_000L,
+            "ms", 1_000_000L,
+            "s", 1_000_000_000L,
+            "m", 60_000_000_000L,
+            "min", 60_000_000_000L,
+            "h", 3_600_000_000_000L,
+            "d", 86_400_000_000_000L);
+
+    /** By the unit of a size. */
+    static final Map<String, Long> BYTES = Map.of(
+            "B", 1L,
+            "kB", 1_000L,
+            "KB", 1_000L,
+            "MB", 1_000_000L,
+            "GB", 1_000_000_000L,
+            "KiB", 1L << 10,
+            "MiB", 1L << 20,
+            "GiB", 1L << 30);
 
     private Units() {}
 
@@ -38,15 +62,7 @@ public final class Units {
     }
 
     private static long unitNanos(String unit) {
-        return switch (unit) {
-            case "us" -> 1_000L;
-            case "ms" -> 1_000_000L;
-            case "s" -> 1_000_000_000L;
-            case "m", "min" -> 60_000_000_000L;
-            case "h" -> 3_600_000_000_000L;
-            case "d" -> 86_400_000_000_000L;
-            default -> 0;
-        };
+        return NANOS.getOrDefault(unit, 0L);
     }
 
     /** The shortest text that {@link #duration} reads back. */
@@ -96,21 +112,12 @@ public final class Units {
             return amount.signum() == 0 ? OptionalLong.of(0) : OptionalLong.empty();
         }
         BigDecimal bytes = amount.multiply(BigDecimal.valueOf(unitBytes(matcher.group(2))));
-        boolean fits = unitBytes(matcher.group(2)) > 0 && bytes.compareTo(BigDecimal.valueOf(1L << 50)) <= 0;
+        boolean fits = unitBytes(matcher.group(2)) > 0 && bytes.compareTo(BigDecimal.valueOf(MAX_SIZE)) <= 0;
         return fits ? OptionalLong.of(bytes.longValue()) : OptionalLong.empty();
     }
 
     private static long unitBytes(String unit) {
-        return switch (unit) {
-            case "B" -> 1;
-            case "kB", "KB" -> 1_000;
-            case "MB" -> 1_000_000;
-            case "GB" -> 1_000_000_000;
-            case "KiB" -> 1L << 10;
-            case "MiB" -> 1L << 20;
-            case "GiB" -> 1L << 30;
-            default -> 0;
-        };
+        return BYTES.getOrDefault(unit, 0L);
     }
 
     /** The shortest text that {@link #size} reads back. */

@@ -37,8 +37,20 @@ import java.util.stream.Stream;
 
 /** Reads one of {@code upstreams}. */
 final class UpstreamReader {
-    /** The prefix of gRPC codes in a list of retry conditions. */
-    private static final String ENDPOINT = ValueParsers.ADDRESS + ", unix:/PATH or srv:NAME";
+
+    private static final ValueType<Endpoint> ENDPOINT = ValueTypes.ADDRESS
+            .also(new Syntax.Text("`srv:NAME`, `unix:/PATH`", "(?:srv|unix|service):.+"))
+            .parsedBy(UpstreamReader::address, ValueParsers.ADDRESS + ", unix:/PATH or srv:NAME");
+
+    private static final Pattern COOKIE_PATH = Pattern.compile("/[!-:<-~]*");
+    private static final ValueType<String> SAME_SITE = ValueType.of(
+                    text -> Stream.of("Lax", "Strict", "None")
+                            .filter(text::equalsIgnoreCase)
+                            .findFirst(),
+                    "lax, strict or none",
+                    new Syntax.Words(List.of("lax", "strict", "none")),
+                    new Syntax.Text("", "[Ll][Aa][Xx]|[Ss][Tt][Rr][Ii][Cc][Tt]|[Nn][Oo][Nn][Ee]"))
+            .spelledBy(value -> value.toLowerCase(Locale.ROOT));
 
     private static final String COOKIE = "a cookie name, e.g. weir-orders";
     /** The kernel takes 108 bytes, macOS 104, each with a terminator. */
@@ -60,10 +72,21 @@ final class UpstreamReader {
     private static final String RETRIED =
             "connect-failure, reset, timeout, a status from 400 to 599 or a gRPC code such as grpc-unavailable";
 
+    /** Excludes {@code route}, which would send all requests of a route to one endpoint, and the keys that only limits take. */
+    private static final ValueType<RequestKey> KEY = ValueType.of(
+            text -> ValueParsers.requestKey(text)
+                    .filter(key -> key.kind() != RequestKey.Kind.ROUTE
+                            && key.kind() != RequestKey.Kind.ALL
+                            && !key.requiresMcp()),
+            "consumer, address, header:NAME, cookie:NAME, query:NAME or path:PARAMETER",
+            ValueTypes.UPSTREAM_KEY_SYNTAX);
+
     private UpstreamReader() {}
 
     static Upstream read(MappingReader fields) {
-        String name = fields.reading().names().declare(NameRegistry.Kind.UPSTREAM, fields);
+        String name = fields.reading()
+                .names()
+                .declare(NameRegistry.Kind.UPSTREAM, fields.about("The name by which routes refer to the upstream."));
         List<Endpoint> endpoints = endpoints(fields);
         Health health = HealthReader.read(fields);
         Optional<BackendCredentials> credentials = BackendCredentialsReader.read(fields);
@@ -75,22 +98,45 @@ final class UpstreamReader {
                 readProtocol(fields),
                 endpoints,
                 balance(fields, health),
-                fields.child("sticky", "a mapping such as { cookie: NAME }").flatMap(UpstreamReader::sticky),
+                fields.about("Keeps the requests of one session on one endpoint.")
+                        .child("sticky", "a mapping such as { cookie: NAME }")
+                        .flatMap(UpstreamReader::sticky),
                 health,
-                fields.child("timeouts", "a mapping such as { connect: 1s }")
+                fields.about("How long Weir waits for an endpoint.")
+                        .child("timeouts", "a mapping such as { connect: 1s }")
                         .map(UpstreamReader::timeouts)
                         .orElse(UpstreamTimeouts.DEFAULT)
-                        .withMaxAge(maxAge(fields)),
-                fields.child("retry", "a mapping such as { attempts: 2 }")
+                        .withMaxAge(maxAge(fields.about("Connections to endpoints are"
+                                + " [replaced](reference/listeners.md#connection-age) when"
+                                + " they reach this age."))),
+                fields.about("When a failed request is sent again.")
+                        .child("retry", "a mapping such as { attempts: 2 }")
                         .map(UpstreamReader::retry)
                         .orElse(Retry.DEFAULT),
-                fields.child("limits", "a mapping such as { connections: 100 }")
+                fields.about("Limits on the connections and requests to the endpoints.")
+                        .child("limits", "a mapping such as { connections: 100 }")
                         .map(UpstreamReader::limits)
                         .orElse(UpstreamLimits.DEFAULT),
-                UpstreamTlsReader.read(fields),
+                UpstreamTlsReader.read(fields.about("Uses TLS with the endpoints, and [verifies their"
+                        + " certificates](reference/tls.md#backends). It may be `{}`.")),
                 ProxyProtocolReader.sends(fields, health),
-                PathHandlingReader.read(fields, true),
-                fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port")
+                PathHandlingReader.read(
+                        fields.about(
+                                "Which [spellings of a path](reference/paths.md) this backend treats as equal.",
+                                "`defaults.paths`"),
+                        true),
+                fields.about(
+                                "The `Host` that backends get: that of the `client`, that of the"
+                                        + " `endpoint`, or this name. A name is also used in probes and for"
+                                        + " TLS. `X-Forwarded-Host` always has the client's.",
+                                "`client`; `endpoint` with `credentials.aws`")
+                        .value(
+                                "host",
+                                ValueTypes.AUTHORITY
+                                        .also(new Syntax.Words(List.of("client", "endpoint")))
+                                        .parsedBy(
+                                                UpstreamReader::host,
+                                                "client, endpoint or a host name, optionally with a port"))
                         .or(() -> usualHost),
                 credentials);
         fields.reserved("metadata", "subset")
@@ -119,37 +165,55 @@ final class UpstreamReader {
     private static List<Endpoint> endpoints(MappingReader fields) {
         ReadContext reading = fields.reading();
         Set<String> seen = new HashSet<>();
-        List<Endpoint> endpoints = fields.items("endpoints", ValueParsers.ADDRESS, (item, path) -> {
-            Endpoint endpoint = endpoint(reading, item, path);
-            if (!endpoint.address().host().isEmpty() && !seen.add(endpoint.id())) {
-                reading.mistakes()
-                        .add(new ConfigLocation(item.at(), path), "endpoint " + endpoint.id() + " appears twice", "");
-            }
-            return endpoint;
-        });
+        List<Endpoint> endpoints = fields.about("The backends that serve the requests, as addresses or"
+                        + " as mappings. With `[]`, requests get 503.")
+                .items("endpoints", ValueParsers.ADDRESS, (item, path) -> {
+                    Endpoint endpoint = endpoint(fields, item, path);
+                    if (!endpoint.address().host().isEmpty() && !seen.add(endpoint.id())) {
+                        reading.mistakes()
+                                .add(
+                                        new ConfigLocation(item.at(), path),
+                                        "endpoint " + endpoint.id() + " appears twice",
+                                        "");
+                    }
+                    return endpoint;
+                });
         if (!fields.has("endpoints")) {
             fields.missing("endpoints", "a list of " + ValueParsers.ADDRESS);
         }
         return endpoints;
     }
 
-    private static Endpoint endpoint(ReadContext reading, SyntaxNode item, ConfigPath path) {
+    private static Endpoint endpoint(MappingReader upstream, SyntaxNode item, ConfigPath path) {
         Endpoint none = new Endpoint(new HostPort("", 0), 1);
-        if (item instanceof SyntaxNode.Scalar scalar) {
-            Optional<Endpoint> address = address(scalar.text());
-            if (address.isEmpty()) {
-                reading.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), ENDPOINT);
-            }
-            return address.orElse(none);
+        if (item instanceof SyntaxNode.Scalar) {
+            return upstream.scalar(item, path, ENDPOINT).orElse(none);
         }
-        MappingReader fields = MappingReader.of(reading, item, path, ENDPOINT);
-        Endpoint address = fields.required("address", UpstreamReader::address, ENDPOINT, none);
-        int weight = fields.integer("weight", 1, 0, 1000);
-        boolean backup = fields.flag("backup", false);
-        int priority = fields.integer("priority", backup ? Endpoint.BACKUP : 0, 0, 1000);
-        String zone =
-                fields.value("zone", ValueParsers::name, ValueParsers.NAME).orElse("");
-        Optional<Integer> probePort = HealthReader.port(fields, "probe-port");
+        MappingReader fields = upstream.item(item, path, ENDPOINT.expected());
+        Endpoint address = fields.about("An IP address, a [DNS name or an SRV record](reference/dns.md), or a"
+                        + " Unix socket on each node. `localhost` is `127.0.0.1` or `::1`,"
+                        + " whichever accepts connections. The [Kubernetes"
+                        + " controller](operate/kubernetes.md#operate) writes `service:NAME` in its own part.")
+                .required("address", ENDPOINT, none);
+        int weight = fields.about("The endpoint's share of the requests, relative to the"
+                        + " other weights. With `0`, it gets no new requests.")
+                .integer("weight", 1, 0, 1000);
+        boolean backup = fields.about("The endpoint is used after all priorities. On the way to a later"
+                        + " priority, refused HTTP connections do not count as `retry.attempts`.")
+                .flag("backup", false);
+        int priority = fields.about("The endpoint is used only while no endpoint with a lower"
+                        + " number is healthy, or when those have failed for a request."
+                        + " Sticky sessions also return to the lower number.")
+                .integer("priority", backup ? Endpoint.BACKUP : 0, 0, 1000);
+        String zone = fields.about("A node prefers the endpoints in its own `weir.node.zone` while at least"
+                        + " half of their weight is healthy. This does not apply to `hash`.")
+                .valueOr("zone", ValueTypes.NAME, "");
+        Optional<Integer> probePort = HealthReader.port(
+                fields.about(
+                        "The port of this endpoint's [probes](reference/health.md), as for"
+                                + " several databases on one host. It needs `health.active.port`.",
+                        "`health.active.port`"),
+                "probe-port");
         fields.reserved("metadata")
                 .elsewhere("sni", "tls.server-name of the upstream")
                 .end();
@@ -182,21 +246,36 @@ final class UpstreamReader {
     }
 
     private static Balance balance(MappingReader fields, Health health) {
-        Duration slowStart = fields.duration("slow-start", Duration.ZERO, Duration.ZERO);
-        if (fields.tree("balance") instanceof SyntaxNode.Mapping) {
+        Duration slowStart = fields.about("A [new or returning endpoint](reference/balancing.md#slow-start) reaches its"
+                        + " full weight in this time. It cannot be combined with `balance: first`.")
+                .duration("slow-start", Duration.ZERO, Duration.ZERO);
+        if (fields.about("The [strategy](reference/balancing.md) by which requests are spread"
+                                + " over the endpoints. A mapping chooses consistent hashing.")
+                        .tree("balance")
+                instanceof SyntaxNode.Mapping) {
             MappingReader hash = fields.child("balance", BALANCE).orElseThrow();
-            Optional<RequestKey> key = upstreamKey(hash, "hash");
+            Optional<RequestKey> key = upstreamKey(
+                    hash.about("Requests with the same value of this"
+                            + " [key](reference/configuration.md#keys) go to the same endpoint."),
+                    "hash");
             if (!hash.has("hash")) {
                 hash.missing("hash", ValueParsers.KEY);
             }
-            int maxLoad = hash.value("max-load", UpstreamReader::maxLoad, "a percentage from 100% to 1000%, e.g. 125%")
-                    .orElse(0);
+            int maxLoad = hash.about("Bounds an endpoint's share of the requests in flight, relative to the"
+                            + " average and rounded up. At 125%, each of three endpoints has at most 13"
+                            + " of 30 requests. Further requests go to the key's next endpoint.")
+                    .valueOr(
+                            "max-load",
+                            ValueType.of(
+                                    UpstreamReader::maxLoad,
+                                    "a percentage from 100% to 1000%, e.g. 125%",
+                                    new Syntax.Text("100% to 1000%", "[+]?0*(?:[1-9]\\d\\d|1000)%")),
+                            0);
             hash.end();
             return new Balance(Balance.Kind.HASH, key, maxLoad, slowStart);
         }
-        Balance.Kind kind = fields.value(
-                        "balance", text -> ValueParsers.oneOf(WORDS, Balance.Kind::word, text), BALANCE)
-                .orElse(Balance.Kind.ROUND_ROBIN);
+        Balance.Kind kind = fields.valueOr(
+                "balance", ValueType.oneOf(WORDS, Balance.Kind::word).expecting(BALANCE), Balance.Kind.ROUND_ROBIN);
         if (kind == Balance.Kind.FIRST && !slowStart.isZero()) {
             fields.mistake(
                     "slow-start", "has no effect with balance: first, which ignores weights", "another strategy");
@@ -216,23 +295,26 @@ final class UpstreamReader {
                 : Optional.empty();
     }
 
-    /** Excludes {@code route}, which would send all requests of a route to one endpoint, and the keys that only limits take. */
     static Optional<RequestKey> upstreamKey(MappingReader fields, String field) {
-        return fields.value(
-                field,
-                text -> ValueParsers.requestKey(text)
-                        .filter(key -> key.kind() != RequestKey.Kind.ROUTE
-                                && key.kind() != RequestKey.Kind.ALL
-                                && !key.requiresMcp()),
-                "consumer, address, header:NAME, cookie:NAME, query:NAME or path:PARAMETER");
+        return fields.value(field, KEY);
     }
 
     private static Optional<Sticky> sticky(MappingReader fields) {
-        Optional<Sticky> cookie = fields.json("cookie") instanceof SyntaxNode.Mapping
+        Optional<Sticky> cookie = fields.about(
+                                        "The name of an encrypted cookie that holds the endpoint, or a mapping. The cookie"
+                                                + " is `HttpOnly`, and `Secure` over HTTPS. Use either `cookie` or `key`.")
+                                .json("cookie")
+                        instanceof SyntaxNode.Mapping
                 ? fields.child("cookie", COOKIE).map(UpstreamReader::cookie)
-                : fields.value("cookie", ValueParsers::headerName, COOKIE).map(Sticky.Cookie::new);
-        Optional<RequestKey> learned = upstreamKey(fields.renamed("learned", "key"), "key");
-        Duration idle = fields.duration("idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
+                : fields.value("cookie", ValueTypes.COOKIE.expecting(COOKIE)).map(Sticky.Cookie::new);
+        Optional<RequestKey> learned = upstreamKey(
+                fields.renamed("learned", "key")
+                        .about("The cluster remembers the endpoint for each value of this"
+                                + " [key](reference/configuration.md#keys), also after a restart of"
+                                + " all nodes. See [Guarantees](reference/guarantees.md)."),
+                "key");
+        Duration idle = fields.about("The endpoint of a `key` is forgotten after this time without a request.")
+                .duration("idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
         fields.end();
         if (fields.has("cookie") == fields.has("key")) {
             fields.mistakes().add(fields.place(), "needs one of cookie and key", "exactly one");
@@ -244,24 +326,22 @@ final class UpstreamReader {
     }
 
     private static Sticky.Cookie cookie(MappingReader fields) {
-        String name = fields.required("name", ValueParsers::headerName, COOKIE, "weir");
-        String path = fields.value(
-                        "path",
-                        text -> Optional.of(text).filter(one -> one.matches("/[!-:<-~]*")),
-                        "a path such as /shop")
-                .orElse("/");
-        Optional<String> domain = fields.value(
-                "domain",
-                text -> UpstreamTlsReader.host(text.replaceFirst("^\\.", "")),
-                "a domain such as example.com");
-        String sameSite = fields.value(
-                        "same-site",
-                        text -> Stream.of("Lax", "Strict", "None")
-                                .filter(text::equalsIgnoreCase)
-                                .findFirst(),
-                        "lax, strict or none")
-                .orElse("Lax");
-        Duration maxAge = fields.duration("max-age", Duration.ZERO, Duration.ofSeconds(1));
+        String name =
+                fields.about("The name of the cookie.").required("name", ValueTypes.COOKIE.expecting(COOKIE), "weir");
+        String path = fields.about("The cookie's `Path`.")
+                .valueOr("path", ValueType.matching("path", COOKIE_PATH, "a path such as /shop"), "/");
+        Optional<String> domain = fields.about("The cookie's `Domain`.")
+                .value(
+                        "domain",
+                        ValueType.text(
+                                "domain",
+                                text -> UpstreamTlsReader.host(text.replaceFirst("^\\.", "")),
+                                "a domain such as example.com"));
+        String sameSite = fields.about("The cookie's `SameSite`. With `none`, the cookie is always `Secure`.")
+                .valueOr("same-site", SAME_SITE, "Lax");
+        Duration maxAge = fields.about(
+                        "The cookie expires this long after the endpoint was assigned.", "the browser's session")
+                .duration("max-age", Duration.ZERO, Duration.ofSeconds(1));
         fields.end();
         if (name.startsWith("__Host-") && (domain.isPresent() || !path.equals("/"))) {
             fields.mistake(
@@ -277,12 +357,27 @@ final class UpstreamReader {
 
     /** Reads {@code timeouts} and {@code retry} of a route or of a version of an API. */
     static Upstream.Overrides overrides(MappingReader route) {
-        Optional<MappingReader> timeouts = route.child("timeouts", "a mapping such as { response: 60s }");
+        Optional<MappingReader> timeouts = route.about("Timeouts that replace [those of the"
+                        + " upstream](reference/upstreams.md#timeouts-retries-and-limits), each on its own.")
+                .child("timeouts", "a mapping such as { response: 60s }");
         Upstream.Overrides overrides = new Upstream.Overrides(
-                timeouts.flatMap(fields -> timeout(fields, "response", Duration.ZERO)),
-                timeouts.flatMap(fields -> timeout(fields, "idle", MIN)),
-                timeouts.flatMap(fields -> timeout(fields, "total", Duration.ZERO)),
-                route.child("retry", "a mapping such as { attempts: 2 }").map(UpstreamReader::retry),
+                timeouts.flatMap(fields -> timeout(
+                        fields.about(
+                                "Replaces the upstream's `timeouts.response`. With `0`, there is no limit.",
+                                "that of the upstream"),
+                        "response",
+                        Duration.ZERO)),
+                timeouts.flatMap(fields -> timeout(
+                        fields.about("Replaces the upstream's `timeouts.idle`.", "that of the upstream"), "idle", MIN)),
+                timeouts.flatMap(fields -> timeout(
+                        fields.about(
+                                "Replaces the upstream's `timeouts.total`. With `0`, there is no limit.",
+                                "that of the upstream"),
+                        "total",
+                        Duration.ZERO)),
+                route.about("Replaces the upstream's `retry` as a whole.", "that of the upstream")
+                        .child("retry", "a mapping such as { attempts: 2 }")
+                        .map(UpstreamReader::retry),
                 ConcurrencyReader.importance(route));
         timeouts.ifPresent(MappingReader::end);
 
@@ -290,24 +385,36 @@ final class UpstreamReader {
     }
 
     private static Optional<Duration> timeout(MappingReader fields, String field, Duration min) {
-        return Optional.of(fields.duration(field, min, min)).filter(value -> fields.has(field));
+        return fields.value(field, ValueType.duration(min));
     }
 
-    /** Of an upstream or a listener; zero if absent. */
+    /** Of an upstream or a listener, which says what it means; zero if absent. */
     static Duration maxAge(MappingReader fields) {
         return fields.duration("max-connection-age", Duration.ZERO, Duration.ofMillis(100));
     }
 
     private static UpstreamTimeouts timeouts(MappingReader fields) {
         UpstreamTimeouts normal = UpstreamTimeouts.DEFAULT;
-        Duration connect = fields.duration("connect", normal.connect(), MIN);
-        Duration response = fields.duration("response", normal.response(), Duration.ZERO);
-        Duration idle = fields.duration("idle", normal.idle(), MIN);
+        Duration connect = fields.about("How long it may take to open a connection, including TLS. Without this"
+                        + " field, an endpoint is given up after 1 s if another one can be tried.")
+                .duration("connect", normal.connect(), MIN);
+        Duration response = fields.about("The longest time from the end of the request to the response"
+                        + " head. With `0`, there is no limit. The `grpc-timeout` of a"
+                        + " call takes its place, but `total` still applies.")
+                .duration("response", normal.response(), Duration.ZERO);
+        Duration idle = fields.about(
+                        "The longest time without data in either direction."
+                                + " Unused connections are closed after it too.",
+                        "`60s`, and `1h` for TCP")
+                .duration("idle", normal.idle(), MIN);
         UpstreamTimeouts timeouts = new UpstreamTimeouts(
                 connect,
                 response,
                 idle,
-                fields.duration("total", normal.total(), Duration.ZERO),
+                fields.about("The longest time for the whole exchange, including retries. With `0`, there"
+                                + " is no limit. It applies to server-sent events and WebSockets only until they"
+                                + " [have started](reference/protocols.md#streams-that-stay-open).")
+                        .duration("total", normal.total(), Duration.ZERO),
                 fields.has("connect") ? connect : normal.failover(),
                 fields.has("idle") ? idle : normal.tcpIdle(),
                 normal.maxAge());
@@ -318,8 +425,12 @@ final class UpstreamReader {
     private static UpstreamLimits limits(MappingReader fields) {
         UpstreamLimits normal = UpstreamLimits.DEFAULT;
         UpstreamLimits limits = new UpstreamLimits(
-                fields.integer("connections", normal.connections(), 0, 1_000_000),
-                fields.integer("pending", normal.pending(), 0, 1_000_000),
+                fields.about("The most connections from one node to each endpoint. With `0`,"
+                                + " there is no limit. HTTP/2 needs one for each CPU.")
+                        .integer("connections", normal.connections(), 0, 1_000_000),
+                fields.about("The most requests of one node that may wait for a connection to"
+                                + " an endpoint. They wait for up to `timeouts.connect`.")
+                        .integer("pending", normal.pending(), 0, 1_000_000),
                 ConcurrencyReader.ofUpstream(fields),
                 ConcurrencyReader.ofEndpoints(fields));
         fields.end();
@@ -331,29 +442,62 @@ final class UpstreamReader {
         Set<Retry.Condition> conditions = new LinkedHashSet<>();
         Set<Integer> statuses = new LinkedHashSet<>();
         Set<GrpcCode> codes = new LinkedHashSet<>();
-        fields.words("on", RETRIED, text -> {
-            Optional<Integer> status = ValueParsers.integer(text, 400, 599);
-            status.ifPresent(statuses::add);
-            Optional<Retry.Condition> condition = condition(text);
-            condition.ifPresent(conditions::add);
-            Optional<GrpcCode> code = ValueParsers.grpcCode(text);
-            code.ifPresent(codes::add);
-            boolean known = status.isPresent() || condition.isPresent() || code.isPresent();
-            return known ? Optional.of(text) : Optional.empty();
-        });
-        Duration perTry = fields.duration("per-try", Duration.ZERO, Duration.ZERO);
-        Duration backoff = fields.duration("backoff", normal.backoff(), MIN);
+        fields.about(
+                        "The failures after which a request is sent again. This applies only"
+                                + " to idempotent requests and to those that were not sent yet, so a"
+                                + " `POST` is not repeated after a 429 or any other status. Naming a"
+                                + " gRPC code declares that such calls may be repeated.",
+                        "`[connect-failure, reset]`")
+                .words(
+                        "on",
+                        ValueType.of(
+                                text -> {
+                                    Optional<Integer> status = ValueParsers.integer(text, 400, 599);
+                                    status.ifPresent(statuses::add);
+                                    Optional<Retry.Condition> condition = condition(text);
+                                    condition.ifPresent(conditions::add);
+                                    Optional<GrpcCode> code = ValueParsers.grpcCode(text);
+                                    code.ifPresent(codes::add);
+                                    boolean known = status.isPresent() || condition.isPresent() || code.isPresent();
+                                    return known ? Optional.of(text) : Optional.empty();
+                                },
+                                RETRIED,
+                                new Syntax.Words(List.of("connect-failure", "reset", "timeout")),
+                                new Syntax.WholeNumber(400, 599),
+                                ValueTypes.GRPC_CODE_SYNTAX));
+        Duration perTry = fields.about(
+                        "The longest time for each attempt until the response head, not counting the upload."
+                                + " With `0`, there is no limit. A limit adds `timeout` to the default of `on`.")
+                .duration("per-try", Duration.ZERO, Duration.ZERO);
+        Duration backoff = fields.about(
+                        "The first delay before a retry. It doubles with each retry, and a random 50% to"
+                                + " 100% of it is used. The first retry on another endpoint has no delay.")
+                .duration("backoff", normal.backoff(), MIN);
         Set<Retry.Condition> usual = perTry.isZero() ? normal.on() : Set.of(Retry.Condition.values());
         Retry retry = new Retry(
-                fields.integer("attempts", normal.attempts(), 0, 10),
+                fields.about("The number of additional attempts, which go to other endpoints. If"
+                                + " there is no other endpoint, the same one is tried again only after"
+                                + " a refused or dropped connection, or after `per-try`.")
+                        .integer("attempts", normal.attempts(), 0, 10),
                 fields.has("on") ? conditions : usual,
                 statuses,
                 codes,
-                fields.percent("budget", normal.budgetPercent()),
+                fields.about("The largest share of the active requests that may be retries."
+                                + " At least three retries are always allowed. Requests that the"
+                                + " endpoint has not processed are not counted.")
+                        .percent("budget", normal.budgetPercent()),
                 perTry,
                 backoff,
-                fields.duration("max-backoff", backoff.multipliedBy(10), backoff),
-                fields.flag("same-endpoint", false));
+                fields.about(
+                                "The longest delay before a retry. It must not be shorter than `backoff`.",
+                                "ten times `backoff`")
+                        .duration("max-backoff", backoff.multipliedBy(10), MIN),
+                fields.about("If there is no other endpoint, everything in `on` is retried"
+                                + " at one that has already failed, including statuses.")
+                        .flag("same-endpoint", false));
+        if (retry.maxBackoff().compareTo(backoff) < 0) {
+            fields.mistake("max-backoff", "is shorter than backoff", "at least " + Units.duration(backoff));
+        }
         fields.elsewhere("hedge", "hedge of a route").end();
         return retry;
     }
@@ -364,11 +508,14 @@ final class UpstreamReader {
 
     /** Reads {@code protocol} of an upstream. */
     private static UpstreamProtocol readProtocol(MappingReader fields) {
-        return fields.value(
+        return fields.about("The protocol with the backends."
+                        + " [`h2`](reference/protocols.md#http2-with-backends) is HTTP/2, and"
+                        + " uses prior knowledge if there is no TLS. `auto` needs `tls`, and"
+                        + " lets each endpoint choose.")
+                .valueOr(
                         "protocol",
-                        text -> ValueParsers.oneOf(UpstreamProtocol.values(), UpstreamProtocol::word, text),
-                        "http/1.1, h2 or auto")
-                .orElse(UpstreamProtocol.HTTP_1_1);
+                        ValueType.oneOf(UpstreamProtocol.values(), UpstreamProtocol::word),
+                        UpstreamProtocol.HTTP_1_1);
     }
 
     /** Checks that need the whole upstream. */
@@ -406,6 +553,9 @@ final class UpstreamReader {
 
         private static final Pattern URI = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:[!-~]+");
 
+        static final ValueType<TlsProfile> PROFILE =
+                ValueType.oneOf(new TlsProfile[] {TlsProfile.INTERMEDIATE, TlsProfile.MODERN});
+
         private UpstreamTlsReader() {}
 
         static Optional<UpstreamTls> read(MappingReader fields) {
@@ -415,13 +565,23 @@ final class UpstreamReader {
         private static UpstreamTls tls(MappingReader fields) {
             UpstreamTls normal = UpstreamTls.DEFAULT;
             UpstreamTls tls = new UpstreamTls(
-                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
-                    fields.value("server-name", UpstreamTlsReader::host, HOST),
-                    fields.flag("verify", normal.verify()),
+                    fields.about(
+                                    "The certificate authorities with which endpoints are"
+                                            + " verified, in PEM. The file is read again when it changes.",
+                                    "the system's authorities")
+                            .value("trust", ValueTypes.SECRET),
+                    fields.about(
+                                    "The name that is sent in SNI and that the certificate must have.",
+                                    "the upstream's `host`, or the endpoint's")
+                            .value("server-name", ValueType.text("host or address", UpstreamTlsReader::host, HOST)),
+                    fields.about("With `false`, any certificate is accepted. Use that for tests only.")
+                            .flag("verify", normal.verify()),
                     certificate(fields),
-                    fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
-                            .orElse(normal.profile()),
-                    fields.child("verify-names", "a mapping such as { dns: [orders.internal] }")
+                    fields.about("`intermediate` allows TLS 1.2 and 1.3, and `modern` only TLS 1.3.")
+                            .valueOr("profile", PROFILE, normal.profile()),
+                    fields.about("The certificate must have one of these names instead of"
+                                    + " `server-name`, which is then only sent in SNI.")
+                            .child("verify-names", "a mapping such as { dns: [orders.internal] }")
                             .map(UpstreamTlsReader::names));
             fields.end();
             if (!tls.verify() && tls.names().isPresent()) {
@@ -436,11 +596,12 @@ final class UpstreamReader {
 
         private static UpstreamTls.Names names(MappingReader fields) {
             UpstreamTls.Names names = new UpstreamTls.Names(
-                    fields.words("dns", ValueParsers.HOST, ValueParsers::hostPattern),
-                    fields.words(
-                            "uri",
-                            "an absolute URI, e.g. spiffe://example.org/orders",
-                            text -> ValueParsers.matching(URI, text)));
+                    fields.about("Accepted DNS names.").words("dns", ValueTypes.HOST),
+                    fields.about("Accepted URIs, such as `spiffe://example.org/orders`.")
+                            .words(
+                                    "uri",
+                                    ValueType.matching(
+                                            "URI", URI, "an absolute URI, e.g. spiffe://example.org/orders")));
             fields.end();
             if (names.dns().isEmpty() && names.uris().isEmpty()) {
                 fields.mistakes().add(fields.place(), "has no names", "at least one in dns or uri");
@@ -456,18 +617,12 @@ final class UpstreamReader {
         }
 
         private static Optional<String> certificate(MappingReader fields) {
-            Optional<String> name = fields.value("certificate", ValueParsers::name, "the name of a certificate");
+            Optional<String> name = fields.about("The name of the"
+                            + " [certificate](reference/certificates.md) that Weir presents to the endpoints.")
+                    .value("certificate", ValueTypes.NAME.expecting("the name of a certificate"));
             name.ifPresent(used ->
                     fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, used, fields.place("certificate")));
             return name;
-        }
-
-        static Optional<TlsProfile> profile(String text) {
-            return switch (text) {
-                case "intermediate" -> Optional.of(TlsProfile.INTERMEDIATE);
-                case "modern" -> Optional.of(TlsProfile.MODERN);
-                default -> Optional.empty();
-            };
         }
     }
 
@@ -475,21 +630,25 @@ final class UpstreamReader {
     static final class PathHandlingReader {
         private PathHandlingReader() {}
 
-        /** The two allowed values of a field. */
-        private record Words(String same, String distinct) {
-            static Words of(Aspect aspect) {
-                return switch (aspect) {
-                    case CASE -> new Words("insensitive", "sensitive");
-                    case TRAILING_SLASH, PARAMETERS -> new Words("ignored", "significant");
-                    case ENCODED_SLASH -> new Words("decoded", "kept");
-                };
-            }
-
-            Optional<Boolean> parse(String text) {
-                return text.equals(distinct) || text.equals(same)
-                        ? Optional.of(text.equals(distinct))
-                        : Optional.empty();
-            }
+        /** True for the word that tells the spellings apart. */
+        private static Optional<Boolean> read(MappingReader fields, Aspect aspect) {
+            String field = EnumNames.of(aspect);
+            return switch (aspect) {
+                case CASE ->
+                    fields.about("Whether `/Admin` and `/admin` are different paths.", "`insensitive`")
+                            .value(field, ValueType.either("sensitive", "insensitive"));
+                case TRAILING_SLASH ->
+                    fields.about("Whether `/admin/` and `/admin` are different paths.", "`ignored`")
+                            .value(field, ValueType.either("significant", "ignored"));
+                case ENCODED_SLASH ->
+                    fields.about(
+                                    "With `decoded`, `/admin%2Fx` and `/admin%5Cx` are the same path as `/admin/x`.",
+                                    "`decoded`")
+                            .value(field, ValueType.either("kept", "decoded"));
+                case PARAMETERS ->
+                    fields.about("Whether `/admin;x=1` and `/admin` are different paths.", "`ignored`")
+                            .value(field, ValueType.either("significant", "ignored"));
+            };
         }
 
         static PathHandling read(MappingReader owner, boolean ofUpstream) {
@@ -497,16 +656,13 @@ final class UpstreamReader {
                     .map(fields -> {
                         Map<Aspect, Boolean> distinct = new EnumMap<>(Aspect.class);
                         for (Aspect aspect : Aspect.values()) {
-                            Words words = Words.of(aspect);
-                            fields.value(EnumNames.of(aspect), words::parse, words.same() + " or " + words.distinct())
-                                    .ifPresent(value -> distinct.put(aspect, value));
+                            read(fields, aspect).ifPresent(value -> distinct.put(aspect, value));
                         }
                         boolean asSent = ofUpstream
-                                && fields.value(
-                                                "forward",
-                                                ValueParsers.either("as-sent", "normalized"),
-                                                "normalized or as-sent")
-                                        .orElse(false);
+                                && fields.about("With `as-sent`, the backend gets [the client's spelling of the"
+                                                + " path](reference/paths.md#forwarding-paths-as-sent). Object stores and signed URLs"
+                                                + " need that.")
+                                        .valueOr("forward", ValueType.either("as-sent", "normalized"), false);
                         fields.end();
                         return new PathHandling(distinct, asSent);
                     })
@@ -518,13 +674,13 @@ final class UpstreamReader {
     static final class ProxyProtocolReader {
         static final String FIELD = "proxy-protocol";
 
-        private static final String ACCEPT = "accept";
-
         private ProxyProtocolReader() {}
 
         /** Requires trusted peers, since anyone else could spoof client addresses. */
         static boolean accepts(MappingReader listener) {
-            boolean accepts = listener.value(FIELD, text -> Optional.of(text).filter(ACCEPT::equals), ACCEPT)
+            boolean accepts = listener.about("Connections start with a [PROXY"
+                            + " header](reference/listeners.md#proxy-protocol). This needs `trusted`.")
+                    .value(FIELD, ValueType.words("accept"))
                     .isPresent();
             if (accepts && (!listener.has("trusted") || listener.isEmptyList("trusted"))) {
                 listener.mistake(
@@ -536,8 +692,13 @@ final class UpstreamReader {
         }
 
         static Optional<ProxyProtocol> sends(MappingReader upstream, Health health) {
-            Optional<ProxyProtocol> version = upstream.value(
-                    FIELD, text -> ValueParsers.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1, v2 or v2-tls");
+            Optional<ProxyProtocol> version = upstream.about(
+                            "Sends a [PROXY header](reference/listeners.md#proxy-protocol) to the"
+                                    + " endpoints of a TCP listener. HTTP and gRPC probes send none, so they need"
+                                    + " their own `health.active.port`. Where the listener terminates TLS,"
+                                    + " `v2-tls` adds `PP2_TYPE_SSL`: the TLS version, whether the client has a"
+                                    + " verified certificate, and its common name if it has exactly one.")
+                    .value(FIELD, ValueType.oneOf(ProxyProtocol.values()));
             boolean asks = health.active()
                     .filter(active -> !(active.probe() instanceof Health.Probe.Tcp)
                             && active.target().port().isEmpty())

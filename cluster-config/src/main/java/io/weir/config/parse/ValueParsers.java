@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
  * values for error messages.
  */
 public final class ValueParsers {
-    /** Excludes groups of more than four digits, which only the JDK accepts. */
     private static final Pattern MCP_NAME = Pattern.compile("[\\w./:-]{1,256}");
 
+    /** Excludes groups of more than four digits, which only the JDK accepts. */
     private static final Pattern V6_CHARACTERS = Pattern.compile("(?!.*[0-9a-fA-F]{5})[0-9a-fA-F:.]{2,45}");
 
     public static final String SCOPE = "a scope (visible ASCII without quotes or backslashes)";
@@ -48,17 +48,17 @@ public final class ValueParsers {
 
     private static final Pattern SECRET_ID = Pattern.compile("[A-Za-z0-9._/@:-]{1,700}");
 
-    private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,999}");
+    static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,999}");
     /** RFC 6749 §3.3. */
-    private static final Pattern SCOPES = Pattern.compile("[\\x21\\x23-\\x5b\\x5d-\\x7e]{1,200}");
+    static final Pattern SCOPES = Pattern.compile("[\\x21\\x23-\\x5b\\x5d-\\x7e]{1,200}");
 
-    private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]{1,200}");
-    private static final Pattern METHODS = Pattern.compile("[A-Z][A-Z-]{0,31}");
+    static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]{1,200}");
+    static final Pattern METHODS = Pattern.compile("[A-Z][A-Z-]{0,31}");
     private static final Pattern LABEL = Pattern.compile("[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?");
-    private static final Pattern VISIBLE = Pattern.compile("[\\x21-\\x7e]([\\x20-\\x7e\\t]*[\\x21-\\x7e])?");
-    private static final Pattern QUERY_NAME = Pattern.compile("[A-Za-z0-9._~!$'()*,;:@/-]{1,100}");
+    static final Pattern VISIBLE = Pattern.compile("[\\x21-\\x7e]([\\x20-\\x7e\\t]*[\\x21-\\x7e])?");
+    static final Pattern QUERY_NAME = Pattern.compile("[A-Za-z0-9._~!$'()*,;:@/-]{1,100}");
     private static final Pattern VARIABLE = Pattern.compile("env:[A-Za-z_][A-Za-z0-9_]{0,199}");
-    private static final Pattern CLAIMS = Pattern.compile("[\\x21-\\x7e]{1,200}");
+    static final Pattern CLAIMS = Pattern.compile("[\\x21-\\x7e]{1,200}");
     private static final Pattern MEDIA_WORDS = Pattern.compile("[A-Za-z0-9][A-Za-z0-9!#$&^_.+/-]{0,99}");
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
@@ -168,8 +168,7 @@ public final class ValueParsers {
 
     /** A parser for a choice of two words. */
     public static Function<String, Optional<Boolean>> either(String whenTrue, String whenFalse) {
-        return text ->
-                text.equals(whenTrue) || text.equals(whenFalse) ? Optional.of(text.equals(whenTrue)) : Optional.empty();
+        return ValueType.either(whenTrue, whenFalse);
     }
 
     public static Optional<Integer> integer(String text, int from, int to) {

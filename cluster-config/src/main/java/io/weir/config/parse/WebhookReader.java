@@ -16,7 +16,8 @@ final class WebhookReader {
     static List<Webhook> readAll(List<MappingReader> roots) {
         List<Webhook> all = new ArrayList<>();
         for (MappingReader root : roots) {
-            all.addAll(root.items("webhooks", "mappings", (item, path) -> read(root.item(item, path, "a mapping"))));
+            all.addAll(root.about("Receivers of events, such as a new key or an exhausted quota. There may be 20.")
+                    .items("webhooks", "mappings", (item, path) -> read(root.item(item, path, "a mapping"))));
             if (all.size() > MAX_WEBHOOKS && root.has("webhooks")) {
                 root.mistake("webhooks", "has " + all.size() + " receivers", "at most " + MAX_WEBHOOKS);
             }
@@ -26,15 +27,30 @@ final class WebhookReader {
 
     private static Webhook read(MappingReader fields) {
         Webhook webhook = new Webhook(
-                fields.reading().names().declare(NameRegistry.Kind.WEBHOOK, fields),
-                fields.value("url", ServerUrls::any, ServerUrls.ANY),
-                fields.oneOrMore("secret", ValueParsers.SECRET, ValueParsers::secretRef),
-                fields.oneOrMore(
-                        "events",
-                        "one of " + String.join(", ", Webhook.TYPES) + ", or a group such as key.*",
-                        text -> Optional.of(text)
-                                .filter(any -> Webhook.TYPES.stream().anyMatch(type -> Webhook.matches(text, type)))),
-                fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
+                fields.reading().names().declare(NameRegistry.Kind.WEBHOOK, fields.about("The name of the receiver.")),
+                fields.about("This URL gets a `POST` for each event. Without it, the events"
+                                + " are only [listed](reference/events.md#list-events).")
+                        .value("url", ValueTypes.URL),
+                fields.about(
+                                "The secret with which deliveries are signed. To rotate it,"
+                                        + " list the old and the new one, and both will sign.",
+                                "required with `url`")
+                        .oneOrMore("secret", ValueTypes.SECRET),
+                fields.about(
+                                "The [types](reference/events.md#types) that the receiver gets, or groups such as"
+                                        + " `key.*`. Events are only made of the types that some receiver takes.",
+                                "all types")
+                        .oneOrMore(
+                                "events",
+                                ValueType.text(
+                                        "type of event",
+                                        text -> Optional.of(text).filter(any -> Webhook.TYPES.stream()
+                                                .anyMatch(type -> Webhook.matches(text, type))),
+                                        "one of " + String.join(", ", Webhook.TYPES) + ", or a group such as key.*")),
+                fields.about(
+                                "The certificate authorities with which the receiver is verified, in PEM.",
+                                "the system's authorities")
+                        .value("trust", ValueTypes.SECRET));
         if (!fields.has("url")) {
             if (fields.has("secret") || fields.has("trust")) {
                 fields.missing("url", ServerUrls.ANY);

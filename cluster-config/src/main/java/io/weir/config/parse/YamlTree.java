@@ -4,16 +4,13 @@ import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.SyntaxNode.ListItemSink;
 import io.weir.config.parse.SyntaxNode.SyntaxException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -23,6 +20,9 @@ import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
@@ -33,7 +33,7 @@ final class YamlTree {
     private static final int MAX_DEPTH = 50;
     private static final int MAX_NODES = 4_000_000;
 
-    private final Iterator<Event> events;
+    private final Parser events;
     private final Mistakes mistakes;
     private final ListItemSink lists;
     private final Resolver resolver = new Resolver();
@@ -48,7 +48,7 @@ final class YamlTree {
      */
     private record Anchored(@Nullable SyntaxNode value, int nodes) {}
 
-    private YamlTree(Iterator<Event> events, Mistakes mistakes, ListItemSink lists) {
+    private YamlTree(Parser events, Mistakes mistakes, ListItemSink lists) {
         this.events = events;
         this.mistakes = mistakes;
         this.lists = lists;
@@ -65,9 +65,7 @@ final class YamlTree {
         options.setCodePointLimit(ConfigReader.MAX_CHARACTERS);
         options.setProcessComments(false);
         try {
-            Iterator<Event> events =
-                    new Yaml(options).parse(new StringReader(text)).iterator();
-            return new YamlTree(events, mistakes, lists).document();
+            return new YamlTree(new ParserImpl(new StreamReader(text), options), mistakes, lists).document();
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
             String problem = e.getProblem() == null ? "not valid YAML" : e.getProblem();
@@ -78,13 +76,13 @@ final class YamlTree {
     }
 
     private SyntaxNode document() throws SyntaxException {
-        events.next(); // the stream's start
-        if (!events.next().is(Event.ID.DocumentStart)) {
+        events.getEvent(); // the stream's start
+        if (!events.getEvent().is(Event.ID.DocumentStart)) {
             return new SyntaxNode.Scalar(Position.START, "", SyntaxNode.Scalar.Form.NOTHING);
         }
-        SyntaxNode tree = value(events.next(), ConfigPath.ROOT, 0);
-        events.next(); // the document's end
-        Event next = events.next();
+        SyntaxNode tree = value(events.getEvent(), ConfigPath.ROOT, 0);
+        events.getEvent(); // the document's end
+        Event next = events.getEvent();
         if (!next.is(Event.ID.StreamEnd)) {
             throw new SyntaxException(at(next.getStartMark()), "but found another document");
         }
@@ -110,7 +108,7 @@ final class YamlTree {
             tree = mapping(event, path, depth);
         } else if (event.is(Event.ID.SequenceStart)) {
             List<SyntaxNode> items = new ArrayList<>();
-            for (Event item = events.next(); !item.is(Event.ID.SequenceEnd); item = events.next()) {
+            for (Event item = events.getEvent(); !item.is(Event.ID.SequenceEnd); item = events.getEvent()) {
                 items.add(value(item, path.item(items.size()), depth + 1));
             }
             tree = new SyntaxNode.Sequence(at(event), items);
@@ -163,18 +161,18 @@ final class YamlTree {
 
     private SyntaxNode mapping(Event start, ConfigPath path, int depth) throws SyntaxException {
         Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>();
-        for (Event event = events.next(); !event.is(Event.ID.MappingEnd); event = events.next()) {
+        for (Event event = events.getEvent(); !event.is(Event.ID.MappingEnd); event = events.getEvent()) {
             Position keyAt = at(event);
             int before = nodes;
             SyntaxNode name = value(event, path, depth + 1);
             nodes = before;
             if (!(name instanceof SyntaxNode.Scalar key)) {
                 mistakes.add(new ConfigLocation(keyAt, path), "a key must be a scalar", "a field's name");
-                value(events.next(), path, depth + 1);
+                value(events.getEvent(), path, depth + 1);
                 continue;
             }
             ConfigPath field = path.field(key.text());
-            Event next = events.next();
+            Event next = events.getEvent();
             boolean streamed = path == ConfigPath.ROOT
                     && next.is(Event.ID.SequenceStart)
                     && ((NodeEvent) next).getAnchor() == null
@@ -196,7 +194,7 @@ final class YamlTree {
     /** Streams the items of a list. */
     private SyntaxNode items(Event start, String key, ConfigPath path) throws SyntaxException {
         int index = 0;
-        for (Event event = events.next(); !event.is(Event.ID.SequenceEnd); event = events.next()) {
+        for (Event event = events.getEvent(); !event.is(Event.ID.SequenceEnd); event = events.getEvent()) {
             ConfigPath item = path.item(index++);
             lists.take(key, value(event, item, 2), item, event.getStartMark().getIndex());
         }

@@ -9,7 +9,6 @@ import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.formation.SettingLayers.SettingKeys;
 import io.weir.config.model.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -327,10 +326,10 @@ class NodeSettingsReaderTest {
 
     @Test
     void everySettingHasAVariableOfItsOwn() {
-        assertThat(SettingKeys.ALL.stream().map(SettingKeys::variable))
+        assertThat(SettingKeys.ALL.stream().map(Setting::variable))
                 .doesNotHaveDuplicates()
                 .contains("WEIR_NODE_MAX_LAG");
-        assertThat(SettingKeys.variable("weir.cluster.discovery.form-after"))
+        assertThat(Setting.variable("weir.cluster.discovery.form-after"))
                 .isEqualTo("WEIR_CLUSTER_DISCOVERY_FORM_AFTER");
     }
 
@@ -349,11 +348,22 @@ class NodeSettingsReaderTest {
         assertThat(problems(List.of("weir.cluster.cores=0", "weir.cluster.replace-after=1s"), Map.of()))
                 .satisfiesExactlyInAnyOrder(
                         problem -> assertThat(problem).contains("weir.cluster.cores", "1 to 9"),
-                        problem -> assertThat(problem).contains("weir.cluster.replace-after", "from 5s"));
+                        problem -> assertThat(problem)
+                                .isEqualTo(
+                                        "--set weir.cluster.replace-after=1s: weir.cluster.replace-after: is 1s, which is too short (expected a duration from 5s)"));
     }
 
     private static NodeSettings read(List<String> sets, Map<String, String> environment) throws SettingsException {
         return NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, environment, "box-1.local"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0", "::", "[::]"})
+    void aWildcardIsNoAddressOfANode(String address) {
+        assertThat(problems(List.of("weir.cluster.address=" + address), Map.of()))
+                .singleElement()
+                .asString()
+                .contains("weir.cluster.address", "that the other nodes can reach");
     }
 
     private static List<String> problems(List<String> sets, Map<String, String> environment) {

@@ -1,4 +1,5 @@
 package com.example.tenant;
+import io.weir.config.parse.ValueTypes;
 
 import io.weir.config.model.Policy;
 import io.weir.config.parse.MappingReader;
@@ -19,14 +20,17 @@ public final class TenantModule implements PolicyModule {
     public List<PolicyKind<?>> kinds() {
         String example = "a mapping such as { domain: example.com }";
         return List.of(
-                PolicyKind.of("tenant", Tenant.class, example, TenantModule::read, Rule.GUARDS, Rule.ONCE_PER_ROUTE));
+                PolicyKind.of("tenant", Tenant.class, example, TenantModule::read, Rule.GUARDS, Rule.ONCE_PER_ROUTE)
+                        .about("Takes the tenant from the host, rejects suspended ones, and counts their requests."));
     }
 
-    /** The schema and the messages of {@code weir check} follow from these calls. */
+    /** The messages of {@code weir check}, the schema for editors and {@code weir help} follow from these calls. */
     private static Tenant read(String name, MappingReader fields) {
-        String domain = fields.required("domain", ValueParsers::hostPattern, "a domain such as example.com", "");
-        List<String> suspended = fields.words("suspended", "a tenant's name", ValueParsers::name);
-        int daily = fields.integer("daily", 0, 1, 1_000_000);
+        String domain = fields.about("Each tenant has a host below this domain.")
+                .required("domain", ValueTypes.HOST.expecting("a domain such as example.com"), "");
+        List<String> suspended = fields.about("The tenants whose requests are rejected.")
+                .words("suspended", ValueTypes.NAME.expecting("a tenant's name"));
+        int daily = fields.about("The most requests of one tenant in a day.").integer("daily", 0, 1, 1_000_000);
         fields.end();
         return new Tenant(name, domain, Set.copyOf(suspended), daily);
     }

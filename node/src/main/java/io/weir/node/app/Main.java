@@ -1,9 +1,13 @@
 package io.weir.node.app;
 
 import io.weir.cli.EnvironmentText;
+import io.weir.config.formation.Setting;
+import io.weir.config.formation.SettingHelp;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigurationSchema;
+import io.weir.config.parse.Field;
+import io.weir.config.parse.FieldHelp;
 import io.weir.node.app.demo.DemoBackend.DemoBackendCommand;
 import io.weir.node.app.demo.DemoCommand;
 import io.weir.node.audit.AuditCheck;
@@ -18,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,6 +42,7 @@ import picocli.CommandLine.Parameters;
             PrepareCommand.class,
             Main.CheckCommand.class,
             Main.SchemaCommand.class,
+            Main.HelpCommand.class,
             CertCommand.class,
             HashCommand.class,
             ImportCommand.class,
@@ -57,8 +63,19 @@ public final class Main {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
+    /**
+     * If the common pool has only one thread, as on two cores, Java 17 starts a new thread for each asynchronous stage of a future. The
+     * reply to every ask of an actor is such a stage. Call before the pool is used.
+     */
+    private static void usePoolForFutures() {
+        if (Runtime.getRuntime().availableProcessors() <= 2) {
+            System.getProperties().putIfAbsent("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
+        }
+    }
+
     /** Exits with the command's status: 0 success, 1 failure, 2 usage error. */
     public static void main(String[] args) {
+        usePoolForFutures();
         lookUpNamesAgain();
         NetworkBudget.takeOver();
         if (args.length > 0 && args[0].equals("node")) {
@@ -177,6 +194,50 @@ public final class Main {
             }
             System.out.print(ConfigurationSchema.text());
             return 0;
+        }
+    }
+
+    /** {@code weir help FIELD}. */
+    @Command(
+            name = "help",
+            description =
+                    "Explains a field of the configuration or a node setting: its type, its default, its meaning and the fields below it.",
+            mixinStandardHelpOptions = true)
+    static final class HelpCommand implements Callable<Integer> {
+        @Parameters(
+                paramLabel = "FIELD",
+                description =
+                        "A path such as routes, upstreams.retry.attempts or rate-limit.burst; or a setting such as weir.admin.")
+        private String path = "";
+
+        @Option(names = "--markdown", description = "Print all fields below it as a table.")
+        private boolean markdown;
+
+        @Mixin
+        private PluginsOption plugins = new PluginsOption();
+
+        @Override
+        public Integer call() {
+            if (!plugins.load()) {
+                return 2;
+            }
+            try {
+                System.out.print(SettingHelp.isSetting(path) ? ofSettings() : ofField());
+                return 0;
+            } catch (IllegalArgumentException e) {
+                System.err.println("weir: " + e.getMessage());
+                return 2;
+            }
+        }
+
+        private String ofField() {
+            Field field = FieldHelp.find(Field.root(), path);
+            return markdown ? FieldHelp.markdown(field) : FieldHelp.text(field);
+        }
+
+        private String ofSettings() {
+            List<Setting<?>> settings = SettingHelp.find(path);
+            return markdown ? SettingHelp.markdown(settings, UnaryOperator.identity()) : SettingHelp.text(settings);
         }
     }
 

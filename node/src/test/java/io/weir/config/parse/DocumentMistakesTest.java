@@ -173,7 +173,7 @@ class DocumentMistakesTest {
         certificates: [{name: a, chain: "file:a"}]                                                | certificates[0].key        | is missing
         certificates: [{name: a, chain: a.pem, key: "file:a"}]                                    | certificates[0].chain      | is "a.pem"
         certificates: [{name: a, chain: "file:a", key: "env:a-b"}]                                | certificates[0].key        | is "env:a-b"
-        certificates: [{name: a, uploaded: false}]                                                | certificates[0].uploaded   | is false
+        certificates: [{name: a, uploaded: false}]                                                | certificates[0].uploaded   | is "false"
         certificates: [{name: a, uploaded: true, chain: "file:a", key: "file:a"}]                 | certificates[0].chain      | not a known field
         defaults: { authorize: maybe }                                                            | defaults.authorize         | is "maybe"
         defaults: { authorise: deny }                                                             | defaults.authorise         | did you mean authorize

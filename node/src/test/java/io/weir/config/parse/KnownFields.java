@@ -1,33 +1,38 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/** Every field of {@link ConfigurationSchema} by its present name, as paths such as {@code upstreams[].timeouts.connect}. */
+/** Walks the tree of {@link Field}. */
 public final class KnownFields {
-    private final Set<String> found = new TreeSet<>();
-
     private KnownFields() {}
 
-    public static Set<String> all() throws JsonProcessingException {
-        KnownFields fields = new KnownFields();
-        fields.visit("", new ObjectMapper().readTree(ConfigurationSchema.text()));
-        return fields.found;
+    /** Every field with a fixed path, by its present name, such as {@code upstreams[].timeouts.connect}. */
+    public static Set<String> all() {
+        return places().stream()
+                .map(Field::path)
+                .filter(path -> !path.endsWith("[]") && !path.contains("*"))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private void visit(String path, JsonNode schema) {
-        schema.path("properties").properties().forEach(property -> {
-            if (!property.getValue().path("description").asText().startsWith("Renamed to")) {
-                String name = path.isEmpty() ? property.getKey() : path + "." + property.getKey();
-                found.add(name);
-                visit(name, property.getValue());
+    /** The same with the items of lists, and with the values under free keys. */
+    static List<Field> places() {
+        List<Field> places = new ArrayList<>();
+        Field.root().fields().forEach(field -> visit(field, places));
+        return places;
+    }
+
+    private static void visit(Field field, List<Field> places) {
+        if (field.renamedTo().isEmpty()) {
+            places.add(field);
+            if (field.repeats().isEmpty()) {
+                field.fields().forEach(inner -> visit(inner, places));
             }
-        });
-        if (schema.has("items")) {
-            visit(path + "[]", schema.path("items"));
+            field.item().ifPresent(inner -> visit(inner, places));
+            field.entry().ifPresent(inner -> visit(inner, places));
         }
     }
 }

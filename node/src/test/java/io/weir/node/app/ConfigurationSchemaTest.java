@@ -64,10 +64,34 @@ class ConfigurationSchemaTest {
                 "upstreams: [{ name: u, endpoints: a:1 }]",
                 "policies: [{ name: p, cors: { origin: a } }]",
                 "policies: [{ name: p, authorize: { any-of: [{ any-of: [{ grup: a }] }] } }]",
-                "policies: { name: p }"
+                "policies: { name: p }",
+                "policies: [{ cors: { origins: \"*\" } }]",
+                "upstreams: [{ name: u, endpoints: [a:1], balance: banana }]",
+                "upstreams: [{ name: u, endpoints: [a] }]",
+                "upstreams: [{ name: u, endpoints: [a:1], health: { active: { tcp: true, rise: many } } }]",
+                "upstreams: [{ name: u, endpoints: [a:1], health: { active: { tcp: true, rise: 101 } } }]",
+                "upstreams: [{ name: u, endpoints: [a:1], health: { active: { tcp: true, interval: 49ms } } }]",
+                "upstreams: [{ name: u, endpoints: [a:1], timeouts: { connect: 5 } }]",
+                "upstreams: [{ name: u, endpoints: [a:1], tls: { verify: maybe } }]",
+                "upstreams: [{ name: u, endpoints: [a:1], retry: { on: [reset, 200] } }]",
+                "routes: [{ name: r, to: u, match: { not: { methods: [get] } } }]",
+                "routes: [{ name: r, redirect: { location: /, status: 304 } }]"
             })
-    void rejectsUnknownFieldsAndWrongShapes(String part) {
+    void rejectsWrongNamesTypesValuesAndRanges(String part) {
         assertThat(errors("weir: 1\n" + part)).isNotEmpty();
+    }
+
+    @Test
+    void acceptsScalarsOfAnyTypeWhoseTextIsValid() {
+        assertThat(
+                        errors(
+                                """
+                        weir: "1"
+                        upstreams: [{ name: 2024, endpoints: [{ address: a:1, weight: "3", backup: "true" }], slow-start: 0 }]
+                        policies: [{ name: true, authenticate: { any-of: [{ jwt: { issuer: a, secret: "env:A", algorithms: [HS256] } }] } }]
+                        routes: [{ name: r, to: 2024, rewrite: { strip-prefix: / } }]
+                        """))
+                .isEmpty();
     }
 
     static List<String> errors(String configuration) {

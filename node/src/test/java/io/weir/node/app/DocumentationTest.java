@@ -32,6 +32,10 @@ class DocumentationTest {
 
     private static final Path ROOT = Path.of("..");
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]*)(#[^)]*)?\\)");
+
+    /** The files that the package and the site have. */
+    private static final Pattern PACKAGED = Pattern.compile("(docs|examples)/.*|[A-Z]+\\.md");
+
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern FENCED = Pattern.compile("^```.*?^```$", Pattern.DOTALL | Pattern.MULTILINE);
@@ -41,7 +45,7 @@ class DocumentationTest {
             Pattern.compile("Problem(?:\\.of)?\\(\\s*[^,\"]+,\\s*\"([a-z]+(?:-[a-z]+)*)\"");
 
     @Test
-    void everyLinkLeadsToAFileAndHeading() throws IOException {
+    void everyLinkLeadsToAFileOfThePackageAndToItsHeading() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path document : documents()) {
             Matcher link = LINK.matcher(Files.readString(document));
@@ -49,6 +53,8 @@ class DocumentationTest {
                 Path target = link.group(1).isEmpty() ? document : document.resolveSibling(link.group(1));
                 String heading = link.group(2);
                 if (!Files.exists(target)
+                        || !PACKAGED.matcher(ROOT.relativize(target.normalize()).toString())
+                                .matches()
                         || heading != null && !headings(target).contains(heading.substring(1))) {
                     broken.add(document + " -> " + link.group());
                 }
@@ -149,8 +155,8 @@ class DocumentationTest {
 
     @Test
     void everyProblemHasALineThatSaysWhatToDo() throws IOException {
-        String documented =
-                Files.readString(ROOT.resolve("docs/errors.md")) + Files.readString(ROOT.resolve("docs/admin-api.md"));
+        String documented = Files.readString(ROOT.resolve("docs/reference/errors.md"))
+                + Files.readString(ROOT.resolve("docs/reference/admin-api.md"));
         Set<String> missing = new TreeSet<>();
         for (Path source : files("/src/main/java/io/weir/", ".java")) {
             Matcher problem = PROBLEM.matcher(Files.readString(source));
@@ -160,7 +166,9 @@ class DocumentationTest {
                 }
             }
         }
-        assertThat(missing).as("problems without a line in docs/errors.md").isEmpty();
+        assertThat(missing)
+                .as("problems without a line in docs/reference/errors.md")
+                .isEmpty();
     }
 
     /** The headings of a page as links name them. */
@@ -195,6 +203,7 @@ class DocumentationTest {
             "kubernetes/src",
             "examples/plugin/src",
             "node/src",
+            "packaging",
             "docs"
         }) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {

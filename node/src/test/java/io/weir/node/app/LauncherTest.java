@@ -100,7 +100,11 @@ class LauncherTest {
                 " 4096 |  2 | | -XX:+UseSerialGC | -Xmx1024m -XX:+UseSerialGC",
                 " 4096 |  2 | | -XX:+UseZGC | -XX:-UseSerialGC -Xmx1024m -XX:+UseZGC",
                 "  512 |  1 | | -XX:+UseG1GC | -XX:-UseSerialGC @g1.args -XX:+UseG1GC",
-                " 4096 |  1 | | -XX:MaxRAMPercentage=50.0 | -Xmx2048m -XX:MaxRAMPercentage=50.0"
+                " 4096 |  1 | | -XX:MaxRAMPercentage=50.0 | -Xmx2048m -XX:MaxRAMPercentage=50.0",
+                " 4096 |  1 | | -Xms2G | -Xmx2048m -Xms2G",
+                " 4096 |  1 | | -Xms1073741824 | -Xmx1024m -Xms1073741824",
+                "  512 |  1 | | -Xmx90m | -Xms90m -Xmx90m",
+                "  512 |  1 | | -Xms32m -Xmx92160k | -Xms90m -Xms32m -Xmx92160k"
             })
     void aNodeIsSizedForItsMachineOrContainer(int mebibytes, int cores, String groups, String options, String flags)
             throws Exception {
@@ -108,6 +112,27 @@ class LauncherTest {
 
         assertThat(output.replace(jvmFolder() + "/", ""))
                 .startsWith(("@node.args " + Objects.toString(flags, "")).strip() + " -Dweir.home=");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void theHeapAndCollectorInTheVariablesOfTheJvmWinToo(String variable) throws Exception {
+        script(
+                "jdk/bin/java",
+                "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"$@ and $" + variable
+                        + "\";; esac");
+        Path launcher = distribution();
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME",
+                folder.resolve("jdk").toString(),
+                "WEIR_JAVA_OPTS",
+                "-Dx=y",
+                variable,
+                "-Xmx700m -Da=* -XX:+UseZGC -Db=c");
+
+        assertThat(run(launcher, environment, "node").output().strip())
+                .contains(" -XX:-UseSerialGC ", " -Xmx700m -XX:+UseZGC -Dx=y ")
+                .endsWith(" node and -Da=* -Db=c");
     }
 
     /**

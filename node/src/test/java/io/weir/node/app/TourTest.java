@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs every command of docs/tour.md on a real demo, and compares the output. */
+/** Runs every command of docs/start/tour.md on a real demo, and compares the output. */
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
 @NeedsFeature(PORTAL)
@@ -46,10 +46,10 @@ class TourTest {
             Await.until(demo::output, () -> !demo.isAlive() || demo.output().contains("Ctrl-C stops"));
             assertThat(demo.isAlive()).as(demo.output()).isTrue();
             demoFolder = found(DEMO, demo.output());
-            for (Tour.Step step : Tour.of(Files.readString(Repository.path("docs/tour.md")))) {
+            for (Tour.Step step : Tour.of(Files.readString(Repository.path("docs/start/tour.md")))) {
                 String response = run(ported(step.command(), base), demoFolder, found(TOKEN, demo.output()));
                 assertThat(step.isKeptBy(response))
-                        .as("$ %s%n%s%nbut docs/tour.md has%n%s", step.command(), response, step.expected())
+                        .as("$ %s%n%s%nbut docs/start/tour.md has%n%s", step.command(), response, step.expected())
                         .isTrue();
             }
             try (InputStream log = Files.newInputStream(Path.of(demoFolder, "node-1.log"))) {

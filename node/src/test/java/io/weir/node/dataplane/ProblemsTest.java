@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the gateway answers itself: one type for each thing that can be wrong (docs/errors.md). */
+/** What the gateway answers itself: one type for each thing that can be wrong (docs/reference/errors.md). */
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class ProblemsTest {

@@ -240,7 +240,8 @@ class CheckerTest {
                 fault(-1, Kind.KILL.of(E1)),
                 fault(0, Kind.START.of(E1)),
                 new Listening(2_000, E1),
-                new Event.Status(1000 * second, 1000 * second + 10, E1, 503, false, 0, List.of(), List.of()));
+                new Event.Status(
+                        1000 * second, 1000 * second + 10, E1, 503, false, List.of(), 0, List.of(), List.of()));
 
         assertThat(Checker.check(history))
                 .extracting(Violation::promise)

@@ -39,6 +39,8 @@ final class Clients {
     /** After any fault, these list its failed requests for 15 minutes, so that a status could never be "No problems." */
     private static final Set<String> ABOUT_EARLIER_REQUESTS = Set.of("error", "revision");
 
+    private static final String CATCHING_UP = "the changes since this node was away";
+
     private final Machines machines;
     private final History history;
     private final AtomicLong ids = new AtomicLong();
@@ -134,8 +136,15 @@ final class Clients {
 
     Status status(Host host) {
         long at = history.now();
-        boolean ready = admin(host, "GET", "/health/ready", "").status() == 200;
+        Answer readiness = admin(host, "GET", "/health/ready", "");
         Answer response = admin(host, "GET", "/v1/status", "");
+        // A node that got no processor for 2 s catches up, as after any pause. The status has waited for that, as a
+        // request would.
+        if (history.pace == Pace.ADAPTED
+                && response.status() == 200
+                && waitingFor(readiness).equals(List.of(CATCHING_UP))) {
+            readiness = admin(host, "GET", "/health/ready", "");
+        }
         JsonNode body = body(response);
         List<String> members = body.path("members")
                 .valueStream()
@@ -156,10 +165,19 @@ final class Clients {
                 history.end(),
                 host,
                 response.status(),
-                ready,
+                readiness.status() == 200,
+                waitingFor(readiness),
                 body.path("revision").asLong(),
                 members,
                 problems));
+    }
+
+    private static List<String> waitingFor(Answer readiness) {
+        return body(readiness)
+                .path("waitingFor")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
     }
 
     Usage usage(Host host) {

@@ -148,6 +148,7 @@ sealed interface Event {
             Host host,
             int status,
             boolean ready,
+            List<String> waitingFor,
             long revision,
             List<String> members,
             List<String> problems)
@@ -159,7 +160,7 @@ sealed interface Event {
 
         @Override
         public String toString() {
-            String readiness = ready ? "ready" : "not ready";
+            String readiness = ready ? "ready" : "not ready" + (waitingFor.isEmpty() ? "" : " " + waitingFor);
             return status != 200
                     ? "status on %s: %s, %s".formatted(host, readiness, result(status, ""))
                     : "status on %s: %s, revision %d, members %s, %s"

@@ -170,7 +170,7 @@ final class ModelCluster {
                     .map(Host::toString)
                     .toList();
             List<String> problems = faults.equals(State.WHOLE) ? List.of() : List.of("a fault");
-            history.add(new Status(now, now, host, 200, true, revision, members, problems));
+            history.add(new Status(now, now, host, 200, true, List.of(), revision, members, problems));
         }
     }
 

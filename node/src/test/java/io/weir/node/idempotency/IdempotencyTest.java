@@ -546,7 +546,7 @@ class IdempotencyTest {
             value = {
                 "lifetime: 1h | no policy here identifies one",
                 "scope: route, methods: [GET] | a method that changes something",
-                "scope: route, lifetime: 91d | at most 90d",
+                "scope: route, lifetime: 91d | from 1m to 90d",
                 "scope: route, max-store: 64KiB | no room for one response",
                 "scope: route, max-store: 4GiB } }, { name: more, idempotency: { | for all of them together"
             })

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PolicyApiCompatibilityTest {
     private static final Pattern API = Pattern.compile(
             "io\\.weir\\.(policy\\.api\\..*|protocol\\.http\\.(RequestHead|ParsedResponse|HeaderName|Method|Problem).*"
-                    + "|config\\.parse\\.(PolicyKind|MappingReader|ValueParsers|ConfigChecker\\$Findings).*|config\\.model\\.Policy)");
+                    + "|config\\.parse\\.(PolicyKind|MappingReader|Value(Parser|Type)|Syntax|ConfigChecker\\$Findings).*"
+                    + "|config\\.model\\.Policy)");
 
     /** Plugins implement these, so a new method needs a default. */
     private static final Set<String> IMPLEMENTED = Set.of(

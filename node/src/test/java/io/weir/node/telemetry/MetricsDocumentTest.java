@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/metrics.md lists what is scraped, no more and no less. */
+/** docs/reference/metrics.md lists what is scraped, no more and no less. */
 @Tag("cluster")
 class MetricsDocumentTest {
     /** BudgetCountersTest has the rows of budgets, since {@code node} does not import that feature. */
@@ -71,7 +71,7 @@ class MetricsDocumentTest {
 
     @Test
     void theDocumentListsWhatIsScraped(@TempDir Path folder) throws Exception {
-        String document = Files.readString(Repository.path("docs/metrics.md"));
+        String document = Files.readString(Repository.path("docs/reference/metrics.md"));
         Telemetry telemetry = busyNode();
         NodeSettings settings = NodeSettingsReader.read(new SettingSources(
                 Optional.empty(), List.of("weir.node.data-dir=" + folder, "weir.cluster.port=0"), Map.of(), "lone"));

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +57,23 @@ public final class JvmChild implements AutoCloseable {
                 List.of("env", "JAVA_TOOL_OPTIONS=-Xlog:class+load:file=" + classes + ":none"), "node", log, arguments);
     }
 
+    /** Starts a short-lived command with a heap such as {@code 64m}, instead of the one that its role has. */
+    public static JvmChild startTool(String heap, Path log, List<String> arguments) {
+        return start(List.of("env", "_JAVA_OPTIONS=-Xmx" + heap), "tool", log, arguments);
+    }
+
     /** Makes a distribution of the classes under test in a folder, and returns its launcher. */
     public static Path install(Path home) throws IOException {
         return TestHome.install(home);
+    }
+
+    /** Writes a command {@code weir} into the folder, which starts sooner than a new installation. Returns the folder. */
+    public static Path writeCommand(Path folder) throws IOException {
+        TestKind.PROCESS.requireTag();
+        Files.setPosixFilePermissions(
+                Files.writeString(folder.resolve("weir"), TestHome.script()),
+                PosixFilePermissions.fromString("rwx------"));
+        return folder;
     }
 
     /** Starts {@code weir ARGUMENTS...} as an operator does, with no flags but those of the distribution. */

@@ -58,6 +58,24 @@ final class TestHome {
         return builder;
     }
 
+    /** A shell script in place of the launcher, with the class archive that is already there. */
+    static String script() {
+        return """
+                #!/bin/sh
+                role=cli main=io.weir.node.app.Main archive=
+                case $1 in
+                    node) role=node archive='%s' ;;
+                    demo-backend) role=backend ;;
+                    check | help | import) role=tool ;;
+                    cert) [ "$2" != local ] || role=tool ;;
+                esac
+                [ $role != cli ] || main=io.weir.cli.Cli
+                export CLASSPATH='%s'
+                exec '%s/bin/java' "@%s/jvm/$role.args" %s ${archive:+"$archive"} "-Djava.io.tmpdir=$TMPDIR" $main "$@"
+                """
+                .formatted(ARCHIVE_FLAG, CLASS_PATH, System.getProperty("java.home"), FOLDER, JIT_FLAG);
+    }
+
     /** The JVM archives classes only from jars. */
     private static Path jar(Path entry) {
         if (!Files.isDirectory(entry)) {

@@ -34,7 +34,11 @@ public final class Tour {
 
     /** The steps in their order. */
     public static List<Step> of(String markdown) {
-        String tour = markdown.substring(markdown.indexOf(BEGIN), markdown.indexOf(END));
+        return steps(markdown.substring(markdown.indexOf(BEGIN), markdown.indexOf(END)));
+    }
+
+    /** Of all {@code console} blocks of a text. */
+    public static List<Step> steps(String tour) {
         List<Step> steps = new ArrayList<>();
         boolean inside = false;
         for (String line : tour.lines().toList()) {

@@ -3,7 +3,7 @@ package io.weir.policy.api;
 import io.weir.config.model.EnumNames;
 
 /**
- * Why a request was denied, for the access log and metrics. Never sent to clients. See docs/policies/authenticate.md
+ * Why a request was denied, for the access log and metrics. Never sent to clients. See docs/reference/policies/authenticate.md
  * for remedies.
  */
 public enum DenialReason {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record AccessReport(long revision, List<Entry> access, List<String> closed, List<String> unknown) {
     /**
+     * One way into a route.
+     *
      * @param who if the question names a caller, only what it needs besides being that
      * @param conditional it depends on more than the configuration, such as an expression or another server
      * @param rules the policies that grant it; {@code plans} for those
@@ -21,6 +23,7 @@ public record AccessReport(long revision, List<Entry> access, List<String> close
      * @param moreConsumers whether there may be more of them
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Schema(name = "AccessEntry")
     public record Entry(
             String route,
             String who,
@@ -35,6 +38,7 @@ public record AccessReport(long revision, List<Entry> access, List<String> close
      * @param reason empty if a rule or a consumer has changed
      * @param text all of it as one line
      */
+    @Schema(name = "AccessGain")
     public record Gain(String who, List<String> routes, boolean conditional, String reason, String text) {
         private static final int MAX_NAMED = 5;
 

@@ -33,12 +33,14 @@ public record AlertsReport(List<Alert> alerts, String decidedBy) {
      * @param kind {@code all}, {@code api}, {@code route}, {@code upstream}, {@code consumer}, {@code policy} or {@code certificate}
      * @param page its address within the dashboard, such as {@code #/routes/search}
      */
+    @Schema(name = "AlertSubject")
     public record Subject(String kind, String name, String page) {}
 
     /**
      * @param to empty while it fires
      * @param value the measurement at its start
      */
+    @Schema(name = "AlertFiring")
     public record Firing(String from, String to, String value) {}
 
     /**
@@ -50,5 +52,6 @@ public record AlertsReport(List<Alert> alerts, String decidedBy) {
     public record Notification(String time, String event, String to, String status, int attempts, String error) {}
 
     /** {@code POST /v1/alerts/{name}/test}: one attempt for each receiver. */
+    @Schema(name = "AlertTest")
     public record Test(String name, List<Notification> notifications) {}
 }

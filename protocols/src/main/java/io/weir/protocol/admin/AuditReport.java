@@ -43,9 +43,10 @@ public record AuditReport(List<Entry> entries, String next) {
         "previous",
         "hash"
     })
+    @Schema(name = "AuditEntry")
     public record Entry(
             String id,
-            String at,
+            @Schema(format = "date-time") String at,
             String node,
             String who,
             String role,

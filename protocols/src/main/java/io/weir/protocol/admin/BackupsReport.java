@@ -12,6 +12,7 @@ public record BackupsReport(List<Schedule> backups) {
      * @param due of the next one
      * @param problem of the last attempt; empty after a success
      */
+    @Schema(name = "BackupSchedule")
     public record Schedule(
             String name,
             String last,

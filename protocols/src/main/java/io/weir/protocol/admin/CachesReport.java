@@ -52,6 +52,7 @@ public record CachesReport(boolean trusted, List<Cache> caches) {
      * @param found responses read from it
      * @param spoilt corrupt records, which were not served
      */
+    @Schema(name = "CacheDisk")
     public record Disk(boolean on, long entries, long bytes, long mostBytes, long found, long spoilt) {}
 
     /**
@@ -61,5 +62,6 @@ public record CachesReport(boolean trusted, List<Cache> caches) {
      * @param expired evicted while stale
      * @param invalidated by an unsafe method or a backend response
      */
+    @Schema(name = "CacheRemoved")
     public record Removed(long size, long expired, long replaced, long invalidated, long purged) {}
 }

@@ -37,12 +37,12 @@ public record CertificatesReport(List<Certificate> certificates) {
             List<String> names,
             String key,
             List<String> chain,
-            String notBefore,
-            String notAfter,
+            @Schema(format = "date-time") String notBefore,
+            @Schema(format = "date-time") String notAfter,
             @Nullable Long daysLeft,
             String sha256,
             boolean stapled,
-            String since,
+            @Schema(format = "date-time") String since,
             String problem,
             @Nullable Order order) {}
 
@@ -57,12 +57,19 @@ public record CertificatesReport(List<Certificate> certificates) {
      * @param problem why the last one failed
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    public record Order(String state, int failures, String last, String next, String problem) {}
+    @Schema(name = "CertificateOrder")
+    public record Order(
+            @Schema(values = {"waiting", "ordering", "held", "failed"}) String state,
+            int failures,
+            @Schema(format = "date-time") String last,
+            @Schema(format = "date-time") String next,
+            String problem) {}
 
     /**
      * The result of an upload or removal.
      *
      * @param everywhere whether every member has it on disk; the others get it once reachable
      */
+    @Schema(name = "CertificateChanged")
     public record Changed(String name, boolean everywhere) {}
 }

@@ -37,6 +37,7 @@ public record ClusterReport(
     public record Voter(String name, boolean present, boolean leader, String problem) {}
 
     /** @param since RFC 3339 */
+    @Schema(name = "LostNode")
     public record Lost(String name, String since) {}
 
     /**
@@ -50,7 +51,7 @@ public record ClusterReport(
     public record Member(
             String name,
             String address,
-            String role,
+            @Schema(values = {"core", "edge"}) String role,
             String status,
             boolean reachable,
             boolean self,

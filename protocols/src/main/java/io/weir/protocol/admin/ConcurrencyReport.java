@@ -17,6 +17,7 @@ public record ConcurrencyReport(List<Limit> limits, List<String> missing) {
      * @param rejected since each node started
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Schema(name = "ConcurrencyLimit")
     public record Limit(
             String name,
             @Nullable Integer max,

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostCounts only in a dry run: the counts and balances that it leaves behind or starts anew, one sentence each
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Schema(name = "ConfigChange")
 public record ConfigReport(
         long revision,
         String hash,
@@ -44,7 +45,11 @@ public record ConfigReport(
         changes = List.copyOf(changes);
     }
 
-    /** @param key its name in quotes, or the start of its hash */
+    /**
+     * An API key that no consumer has any longer.
+     *
+     * @param key its name in quotes, or the start of its hash
+     */
     public record RemovedKey(String consumer, String key, String sha256) {}
 
     /** @param change "added", "changed" or "removed" */
@@ -56,6 +61,7 @@ public record ConfigReport(
      * @param base the revision before the change
      * @param routes those whose error rate is watched
      */
+    @Schema(name = "PendingChange")
     public record Pending(
             long base, String by, String since, String deadline, List<String> parts, List<String> routes) {}
 

@@ -13,6 +13,7 @@ import java.util.List;
 public record ConsumerUsage(
         String from, String to, List<Row> rows, String next, List<String> missing, List<UsageReport.Crash> crashes) {
     /** The figures are those of {@link UsageReport.Figures}. */
+    @Schema(name = "ConsumerUsageRow")
     public record Row(
             String consumer,
             long requests,

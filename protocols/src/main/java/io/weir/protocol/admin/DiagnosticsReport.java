@@ -14,11 +14,13 @@ public record DiagnosticsReport(List<Check> checks, List<String> missing, List<T
         periodic = Objects.requireNonNullElse(periodic, List.of());
     }
 
+    @Schema(name = "PeriodicTask")
     public record Task(String name, long intervalMillis, List<String> nodes) {}
 
     /**
      * @param check {@code ports}, {@code clock}, {@code dns}, {@code cluster-tls}, {@code files}, {@code disk} or {@code memory}
      * @param status {@code ok}, {@code warning} or {@code critical}
      */
+    @Schema(name = "DiagnosticCheck")
     public record Check(String node, String check, String status, String detail) {}
 }

@@ -34,6 +34,7 @@ public record ErrorsReport(
      * @param countInPeriod in a list: the errors between {@code from} and {@code to}; null if they cannot be told apart any longer
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Schema(name = "ErrorGroup")
     public record Group(
             String id,
             String type,
@@ -93,6 +94,7 @@ public record ErrorsReport(
     }
 
     /** @param last when its latest error occurred */
+    @Schema(name = "AffectedConsumer")
     public record Affected(String consumer, long count, String last) {}
 
     /**
@@ -101,7 +103,9 @@ public record ErrorsReport(
      *
      * @param samples the latest first
      * @param activity the oldest first
+     * @param missing nodes whose last seconds may be absent
      */
+    @Schema(name = "ErrorDetail")
     public record Detail(Group group, List<Sample> samples, List<Activity> activity, List<String> missing) {
         /** With the samples of one consumer only. Unchanged for an empty name. */
         public Detail of(String consumer) {
@@ -121,6 +125,7 @@ public record ErrorsReport(
      * @param upstreamMs from then until the response head, or -1
      * @param headers of the request; values that are not known to be harmless are {@code (hidden)}
      */
+    @Schema(name = "ErrorSample")
     public record Sample(
             String time,
             String node,
@@ -138,5 +143,6 @@ public record ErrorsReport(
             Map<String, String> headers) {}
 
     /** @param action {@code resolve}, {@code mute}, {@code reopen} or {@code comment} */
+    @Schema(name = "ErrorActivity")
     public record Activity(String time, String by, String action, String text) {}
 }

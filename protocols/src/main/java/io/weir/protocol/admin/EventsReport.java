@@ -9,6 +9,7 @@ import java.util.List;
  * @param next the {@code after} of the next request
  * @param gap events after the given cursor have been deleted
  */
+@Schema(name = "ConsumerEvents")
 public record EventsReport(List<Object> events, String next, boolean gap) {
     /** {@code GET /v1/webhooks} */
     public record Webhooks(List<Webhook> webhooks) {}

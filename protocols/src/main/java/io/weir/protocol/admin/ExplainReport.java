@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param avoided the endpoints of the upstream that get less than their weight, or nothing
  * @param backendRequest as HTTP/1.1
  */
+@Schema(name = "Explanation")
 public record ExplainReport(
         long revision,
         String summary,
@@ -45,11 +46,15 @@ public record ExplainReport(
                 request);
     }
 
+    /** An endpoint that gets less than its weight, or nothing. */
+    @Schema(name = "AvoidedEndpoint")
     public record Avoided(String endpoint, List<String> reasons) {}
 
+    @Schema(name = "RouteCandidate")
     public record Candidate(String name, boolean chosen, String reason) {}
 
     /** @param outcome {@code passed}, {@code responded} or {@code not-reached} */
+    @Schema(name = "PolicyStep")
     public record Step(
             String name,
             String kind,

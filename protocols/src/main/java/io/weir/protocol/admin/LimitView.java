@@ -30,21 +30,28 @@ public record LimitView(
     }
 
     /**
+     * A node's part of the bucket.
+     *
      * @param node name or address
      * @param expiresInMillis until the owner counts it as spent
      */
     public record Lease(String node, long tokens, long expiresInMillis) {}
 
     /**
+     * A key's quota in the current period.
+     *
      * @param used {@code spent} and {@code reserved} together
-     * @param reserved claimed by running nodes, which may have spent some of it since
      * @param resetsAt the end of the period (RFC 3339)
+     * @param reserved claimed by running nodes, which may have spent some of it since
      */
-    public record Quota(long requests, long used, String resetsAt, long spent, long reserved) {}
+    public record Quota(
+            long requests, long used, @Schema(format = "date-time") String resetsAt, long spent, long reserved) {}
 
     /** {@code GET /v1/limits/consumers}. */
+    @Schema(name = "ConsumerLimits")
     public record OfConsumers(List<Use> limits) {}
 
     /** @param used the share of the bucket or of the quota, whichever is higher */
+    @Schema(name = "ConsumerLimit")
     public record Use(String consumer, double used, LimitView limit) {}
 }

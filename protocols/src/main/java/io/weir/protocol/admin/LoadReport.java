@@ -20,6 +20,7 @@ public record LoadReport(List<Node> nodes, List<String> missing) {
      * @param longestPauseMillis of those
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Schema(name = "NodeLoad")
     public record Node(
             String name,
             String version,

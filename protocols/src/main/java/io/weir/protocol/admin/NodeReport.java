@@ -28,6 +28,11 @@ public record NodeReport(
         listeners = List.copyOf(listeners);
     }
 
-    /** @param address the bound {@code host:port}, the node's port offset included */
+    /**
+     * A bound listener.
+     *
+     * @param address the bound {@code host:port}, the node's port offset included
+     */
+    @Schema(name = "NodeListener")
     public record Listener(String name, String address) {}
 }

@@ -53,6 +53,8 @@ public record ProblemReport(
     }
 
     /**
+     * A configuration error.
+     *
      * @param line 1-based
      * @param column 1-based
      * @param path the field, e.g. {@code upstreams[2].timeouts.connect}; empty for the root

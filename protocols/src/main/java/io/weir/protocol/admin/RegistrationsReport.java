@@ -7,6 +7,7 @@ public record RegistrationsReport(List<Registration> registrations) {
     public record Registration(String upstream, String address, int weight, String zone, String expires) {}
 
     /** @param expires empty after a removal */
+    @Schema(name = "RegistrationChanged")
     public record Changed(
             String upstream, String address, String expires, List<String> applied, List<String> missing) {}
 }

@@ -10,8 +10,10 @@ import java.util.stream.Stream;
  * @param undone what the restore undoes, one phrase each
  * @param changes of the configuration, one line each
  * @param plan identifies the revision and the changes of access that {@code undone} is based on
+ * @param warnings what is left out
  * @param missing nodes that have not confirmed it; they catch up later
  * @param newAccess with {@code lostCounts}, as in a {@link ConfigReport}
+ * @param lostCounts the counts and balances that it leaves behind or starts anew
  */
 public record RestoreReport(
         long revision,
@@ -30,6 +32,7 @@ public record RestoreReport(
      * @param consumersRegaining get a credential or attributes back, or are enabled again
      * @param regaining the first of their names
      */
+    @Schema(name = "RestoredRows")
     public record Rows(
             long consumersAdded,
             long consumersChanged,
@@ -59,6 +62,11 @@ public record RestoreReport(
         }
     }
 
-    /** {@code POST /v1/restore/usage}. */
+    /**
+     * {@code POST /v1/restore/usage}.
+     *
+     * @param added the lines that this node lacked
+     */
+    @Schema(name = "RestoredUsage")
     public record Usage(int added) {}
 }

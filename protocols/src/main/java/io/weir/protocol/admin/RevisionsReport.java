@@ -9,6 +9,8 @@ public record RevisionsReport(List<Revision> revisions) {
     }
 
     /**
+     * A configuration that was live.
+     *
      * @param id for {@code GET /v1/config/revisions/{id}}
      * @param revision its number
      * @param state {@code live}, {@code earlier} or {@code apart} (was live on this node, but is not in the cluster's
@@ -21,14 +23,15 @@ public record RevisionsReport(List<Revision> revisions) {
     public record Revision(
             String id,
             long revision,
-            String state,
-            String at,
+            @Schema(values = {"live", "earlier", "apart"}) String state,
+            @Schema(format = "date-time") String at,
             String by,
             String message,
             List<ConfigReport.ObjectChange> objects,
             int changed) {}
 
     /** {@code GET /v1/config/revisions/{id}/diff}. The fields are those of {@link ConfigReport}. */
+    @Schema(name = "RevisionDiff")
     public record Diff(
             String from, String to, List<String> changes, List<ConfigReport.ObjectChange> objects, String diff) {}
 }

@@ -21,7 +21,7 @@ public record RolloutsReport(List<Rollout> rollouts, List<String> missing) {
             String route,
             String from,
             String to,
-            String state,
+            @Schema(values = {"running", "completed", "rolled-back", "aborted", "cancelled"}) String state,
             String share,
             List<String> steps,
             String each,
@@ -32,5 +32,6 @@ public record RolloutsReport(List<Rollout> rollouts, List<String> missing) {
             @Nullable Side canary) {}
 
     /** Latencies are those of the requests that have not failed. */
+    @Schema(name = "RolloutSide")
     public record Side(long requests, long errors, long clientErrors, double p50Millis, double p95Millis) {}
 }

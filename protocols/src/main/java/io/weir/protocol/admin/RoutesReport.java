@@ -42,9 +42,12 @@ public record RoutesReport(long revision, List<Route> routes) {
     /** {@code GET /v1/maintenance}. */
     public record Maintenance(List<State> policies) {
         /** @param source {@code configuration} or {@code admin-api} */
-        public record State(String policy, boolean enabled, String source) {}
+        @Schema(name = "MaintenanceState")
+        public record State(
+                String policy, boolean enabled, @Schema(values = {"configuration", "admin-api"}) String source) {}
 
         /** The result of a switch, with the nodes that have applied it and those that have not yet. */
+        @Schema(name = "MaintenanceSwitched")
         public record Switched(String policy, boolean enabled, List<String> applied, List<String> missing) {}
     }
 }

@@ -9,5 +9,6 @@ import java.util.List;
  * @param sessions a bounded part of them
  */
 public record SessionsView(String upstream, long count, List<Session> sessions) {
+    /** A session key and its endpoint. */
     public record Session(String key, String endpoint) {}
 }

@@ -13,7 +13,7 @@ public final class SignUpReports {
      */
     public record SignUp(
             String consumer,
-            String state,
+            @Schema(values = {"pending", "active", "rejected", "left", "disabled"}) String state,
             String name,
             String email,
             boolean emailVerified,
@@ -24,8 +24,10 @@ public final class SignUpReports {
             String requestedAt) {}
 
     /** {@code GET /v1/sign-ups}. {@code next} is the {@code after} of the next page. */
+    @Schema(name = "SignUps")
     public record Page(List<SignUp> signUps, String next) {}
 
     /** @param missing nodes that have not confirmed the change; they catch up later */
+    @Schema(name = "SignUpDecision")
     public record Decided(SignUp signUp, List<String> missing) {}
 }

@@ -18,8 +18,10 @@ public record SpendReport(String from, String to, Row total, List<Row> rows, int
      * @param consumer empty, like {@code model}, unless the report is grouped by it
      * @param model or {@code tool:NAME}
      * @param inputTokens including the cached ones
+     * @param cost a decimal number
      * @param unknown requests whose result is unknown, and whose reservation is in {@code cost}
      */
+    @Schema(name = "SpendRow")
     public record Row(
             String consumer,
             String model,
@@ -35,7 +37,10 @@ public record SpendReport(String from, String to, Row total, List<Row> rows, int
 
     /**
      * @param amount including {@code added}, the top-ups
+     * @param added a decimal number
+     * @param spent a decimal number
      * @param reserved for running requests, as credit of nodes, or lost in crashes
+     * @param left a decimal number
      * @param resetsAt empty for a prepaid balance
      */
     public record Budget(

@@ -41,6 +41,10 @@ public record StatusReport(
      */
     public record LastMinute(long seconds, long requests, long errors, long clientErrors, double p99Millis) {}
 
-    /** {@code GET /v1/whoami}. */
+    /**
+     * {@code GET /v1/whoami}.
+     *
+     * @param part the only part of the configuration that this admin can change
+     */
     public record Identity(String name, String role, @JsonInclude(JsonInclude.Include.NON_EMPTY) String part) {}
 }

@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param trusted whether it has all purges; otherwise it serves nothing from cache
  */
+@Schema(name = "StoredAnswers")
 public record StoredReport(boolean trusted, List<Answer> answers) {
     /**
      * One stored variant, by request headers or the policy's key.
@@ -17,6 +18,7 @@ public record StoredReport(boolean trusted, List<Answer> answers) {
      * @param bytes the body size
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @Schema(name = "StoredAnswer")
     public record Answer(
             String policy, String route, int status, long age, long ttl, long bytes, String etag, List<String> tags) {}
 }

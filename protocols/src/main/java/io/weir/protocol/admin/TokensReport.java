@@ -17,11 +17,11 @@ public record TokensReport(List<Token> tokens) {
     public record Token(
             String id,
             String name,
-            String role,
-            String created,
-            String expires,
+            @Schema(values = {"viewer", "operator", "admin", "consumers"}) String role,
+            @Schema(format = "date-time") String created,
+            @Schema(format = "date-time") String expires,
             String by,
-            String lastUsed,
+            @Schema(format = "date-time") String lastUsed,
             String part) {}
 
     /**
@@ -31,6 +31,7 @@ public record TokensReport(List<Token> tokens) {
      * @param applied the nodes that have it
      * @param missing members that did not confirm within a second
      */
+    @Schema(name = "IssuedToken")
     public record Issued(Token token, String secret, List<String> applied, List<String> missing) {
         @Override
         public String toString() {

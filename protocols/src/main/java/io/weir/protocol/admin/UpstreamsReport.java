@@ -11,8 +11,14 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
     /**
      * @param balance e.g. {@code least-request}
      * @param tls {@code none}, {@code verified}, or {@code unverified} if certificate verification is disabled
+     * @param names the endpoints that are DNS names
      */
-    public record Upstream(String name, String balance, String tls, List<Endpoint> endpoints, List<Name> names) {
+    public record Upstream(
+            String name,
+            String balance,
+            @Schema(values = {"none", "verified", "unverified"}) String tls,
+            List<Endpoint> endpoints,
+            List<Name> names) {
         public Upstream {
             endpoints = List.copyOf(endpoints);
         }
@@ -60,5 +66,6 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
      * @param lookedUpAt the time of this node's last look-up; empty before the first
      * @param error of that look-up; empty if it succeeded
      */
+    @Schema(name = "ResolvedName")
     public record Name(String name, List<String> addresses, String lookedUpAt, String error) {}
 }

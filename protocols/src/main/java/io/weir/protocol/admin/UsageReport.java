@@ -62,6 +62,7 @@ public record UsageReport(
      * @param unrouted those of the denied that had a route until a recent change
      * @param unclassified counted by release 0.2.0, so missing from forwarded, denied, cached and cost
      */
+    @Schema(name = "UsageFigures")
     public record Figures(
             long requests,
             long errors,
@@ -86,6 +87,7 @@ public record UsageReport(
         }
     }
 
+    @Schema(name = "PreviousUsage")
     public record Previous(String from, String to, Figures total) {}
 
     /**
@@ -94,6 +96,7 @@ public record UsageReport(
      * @param last when the latest of them ended
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Schema(name = "UsageRow")
     public record Row(
             @Nullable String time,
             Map<String, String> key,

@@ -20,8 +20,11 @@ public record VerificationReport(String id, boolean running, List<Check> checks,
     public static final String SKIPPED = "skipped";
 
     /**
-     * @param part a kind of files, or {@code comparison}
+     * @param part {@code log}, {@code configuration}, {@code usage}, {@code errors}, {@code audit}, {@code sessions}, {@code cores}, {@code cache},
+     *     {@code comparison} or {@code all}
+     * @param status ok, damaged, different, incomplete or skipped
      * @param files with {@code bytes}, what was read
      */
+    @Schema(name = "VerificationCheck")
     public record Check(String node, String part, String status, int files, long bytes, String detail) {}
 }

@@ -8,13 +8,17 @@ import java.util.List;
  * @param nodes the nodes counted
  * @param missing members that did not reply in time; their last report is used
  */
+@Schema(name = "ApiVersions")
 public record VersionsReport(
         String api, long revision, List<Node> nodes, List<String> missing, List<Version> versions) {
     /**
+     * A node whose counts are in the sums.
+     *
      * @param since the start of counting, which resets on restart
      * @param member false if it has left and this is its last report
      */
-    public record Node(String name, String since, boolean member) {}
+    @Schema(name = "CountingNode")
+    public record Node(String name, @Schema(format = "date-time") String since, boolean member) {}
 
     /**
      * @param adapts its base version; empty if not adapted
@@ -22,7 +26,9 @@ public record VersionsReport(
      * @param sunset a date, or empty
      * @param requests in the last hour, the last 24 hours and in total
      * @param lastSeen the last request, accurate to a few seconds; empty if none
+     * @param callers most recent callers first
      */
+    @Schema(name = "ApiVersion")
     public record Version(
             String name,
             boolean byDefault,
@@ -33,6 +39,12 @@ public record VersionsReport(
             String lastSeen,
             List<Caller> callers) {}
 
+    /**
+     * @param hour in the last hour
+     * @param day in the last 24 hours
+     * @param total since the nodes began to count
+     */
+    @Schema(name = "VersionRequests")
     public record Requests(long hour, long day, long total) {}
 
     /**
@@ -42,5 +54,11 @@ public record VersionsReport(
      * @param name the consumer or network
      * @param nodes the nodes it called
      */
-    public record Caller(String kind, String name, Requests requests, String lastSeen, List<String> nodes) {}
+    @Schema(name = "VersionCaller")
+    public record Caller(
+            @Schema(values = {"consumer", "network", "other"}) String kind,
+            String name,
+            Requests requests,
+            @Schema(format = "date-time") String lastSeen,
+            List<String> nodes) {}
 }

@@ -17,9 +17,11 @@ public record WhatIfReport(
         List<String> warnings,
         List<String> missing) {
     /** Requests that would change in the same way. */
+    @Schema(name = "WhatIfChange")
     public record Change(
             int requests, String route, List<Difference> differences, List<String> consumers, List<String> examples) {}
 
     /** @param what {@code route}, {@code upstream}, {@code backend-path}, {@code policy}, {@code limit} or {@code status} */
+    @Schema(name = "WhatIfDifference")
     public record Difference(String what, String before, String after) {}
 }

@@ -3,7 +3,7 @@ package io.weir.protocol.http;
 import java.util.List;
 
 /**
- * An error response (RFC 9457). Types are stable and listed in {@code docs/errors.md}.
+ * An error response (RFC 9457). Types are stable and listed in {@code docs/reference/errors.md}.
  *
  * @param status 400 to 599
  * @param type e.g. {@code no-route}, sent as {@code urn:weir:problem:no-route}

@@ -36,6 +36,9 @@ final class LogJoin {
 
     /** Time for a voter that is still a member to follow a new leader. The others then join it, and it need not start over. */
     private static final long FOLLOW_NANOS = Duration.ofSeconds(3).toNanos();
+    /** Time for the leader to reach a voter that has started. A broken link between the two must not keep it out for longer. */
+    private static final long LEADER_NANOS = Duration.ofSeconds(5).toNanos();
+
     /** Time for another cluster to open its listeners, before this node holds its requests to join it. */
     private static final long RELIEF_NANOS = Duration.ofSeconds(20).toNanos();
 
@@ -48,6 +51,7 @@ final class LogJoin {
 
     private long lastWithoutLeadNanos = begunNanos;
     private OptionalLong rivalsSince = OptionalLong.empty();
+    private OptionalLong memberSince = OptionalLong.empty();
     private boolean forced;
     private String joining = "";
     /** A node that has been removed is about to start over, and waits for nobody. */
@@ -105,7 +109,11 @@ final class LogJoin {
                     status.repairing().isEmpty() ? "its role: this node is no voter any more" : awaited(status, lasts),
                     lasts);
         } else if (member.isPresent()) {
-            join(member.get().address());
+            long now = System.nanoTime();
+            memberSince = OptionalLong.of(memberSince.orElse(now));
+            if (mayJoin(status, now - memberSince.getAsLong())) {
+                join(member.get().address());
+            }
         } else if (mayForm(status, System.nanoTime() - lastWithoutLeadNanos)
                 && (waited > LISTEN_NANOS || hasHeardAllSeeds(status))) {
             join(status.self().address());
@@ -125,6 +133,19 @@ final class LogJoin {
                 .filter(peer -> peer.presence().majority() || peer.role() != Peer.Role.APART)
                 .max(Comparator.comparing((Peer peer) -> peer.presence().majority())
                         .thenComparing(Peer::role));
+    }
+
+    /**
+     * Only the leader can tell a voter that it was replaced while it was down. If such a node joined first, it would have to leave in the
+     * middle of its join, and the shutdown of its actor system would then wait for timeouts.
+     *
+     * @param knownNanos how long this node has known of a member that it can join
+     */
+    static boolean mayJoin(LogStatus status, long knownNanos) {
+        return status.hasLeader()
+                || status.self().stored() == 0
+                || status.fellows().stream().allMatch(peer -> peer.role() == Peer.Role.APART)
+                || knownNanos > LEADER_NANOS;
     }
 
     /** @param ledNanos how long this node has been the leader */

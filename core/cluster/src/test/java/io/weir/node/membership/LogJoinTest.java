@@ -42,6 +42,22 @@ class LogJoinTest {
     }
 
     @Test
+    void aVoterThatMayHaveBeenReplacedJoinsAfterItHasHeardTheLeader() {
+        Peer follower = peer(SERVING, Role.FOLLOWER, Phase.RUNNING);
+
+        assertThat(LogJoin.mayJoin(returned(Role.APART, follower), 0)).isFalse();
+        assertThat(LogJoin.mayJoin(returned(Role.FOLLOWER, follower), 0)).isTrue();
+    }
+
+    @Test
+    void aVoterDoesNotWaitForALeaderThatIsMissingOrOutOfReach() {
+        assertThat(LogJoin.mayJoin(returned(Role.APART, peer(SERVING, Role.APART, Phase.RUNNING)), 0))
+                .isTrue();
+        assertThat(LogJoin.mayJoin(returned(Role.APART, peer(SERVING, Role.FOLLOWER, Phase.RUNNING)), LONG_NANOS))
+                .isTrue();
+    }
+
+    @Test
     void theSurvivorKeepsItsListenersUntilTheOtherClusterHasOpenedItsOwn() {
         Peer survivor = peer(ALONE, Role.FOLLOWER, Phase.RUNNING);
         Peer leader = peer(JOINED, Role.LEADER, Phase.RUNNING);
@@ -61,6 +77,12 @@ class LogJoinTest {
 
     private static LogStatus leaderWith(Peer other) {
         return new LogStatus(peer(STARTING, Role.LEADER, Phase.RUNNING), List.of(), List.of(other), Set.of(), "");
+    }
+
+    /** A voter that has started with entries on its disk. */
+    private static LogStatus returned(Role role, Peer other) {
+        Peer self = new Peer("self", "self", "self", other.history(), STARTING, Phase.RUNNING, role, 7, 7);
+        return new LogStatus(self, List.of(), List.of(other), Set.of(), "");
     }
 
     private static Peer peer(Presence presence, Role role, Phase phase) {

@@ -64,7 +64,7 @@ final class AdminApi {
         return handler.handle(request);
     }
 
-    /** {@code /v1/openapi.json}: the OpenAPI 3.1 description. It is not generated; a test compares it with the endpoint table. */
+    /** {@code /v1/openapi.json}: the OpenAPI 3.1 description, which {@code ./weir docs --update} writes. */
     private static final class OpenApiResource {
         private static final String FILE = "openapi.json";
 

@@ -126,7 +126,7 @@ class ConsumerResourceTest {
                 "\ufeff{\"name\":\"a\",\"external-id\":\"1\"}\r\n\r\nnonsense\n{\"name\":\"b\",\"external-id\":\"1\"}\n"
                         + "x".repeat(200_000) + "\n{\"name\":\"c\"}";
         JsonNode first = AdminClient.json(send("POST", "", "application/x-ndjson", lines));
-        JsonNode again = AdminClient.json(send("POST", "", "application/x-ndjson", lines));
+        JsonNode again = AdminClient.json(send("POST", "", "application/octet-stream", lines));
 
         assertThat(first.path("created").asInt()).isEqualTo(2);
         assertThat(first.path("errors").findValuesAsText("line")).containsExactly("3", "4", "5");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks the advice in {@code docs/balancing.md}, and writes its figure to {@code target/balancing.svg}. */
+/** Checks the advice in {@code docs/reference/balancing.md}, and writes its figure to {@code target/balancing.svg}. */
 final class BalancingSimulationTest {
     private static final int[] LOADS = {50, 60, 70, 80, 90, 95};
     private static final int MIN_MILLIS = 30;

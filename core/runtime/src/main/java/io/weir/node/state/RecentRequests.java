@@ -12,7 +12,7 @@ public interface RecentRequests {
     /** Longer paths are cut. */
     int MAX_PATH = 512;
 
-    /** The usual fields of the access log (docs/access-log.md). Absent texts are empty, absent numbers -1.
+    /** The usual fields of the access log (docs/reference/access-log.md). Absent texts are empty, absent numbers -1.
      * {@code routingHeaders} has the lines of {@link Routing#headers}, for replays only. */
     record Request(
             Instant time,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param id dense, from 0; indexes per-loop counters
  * @param name the route name, or {@code api/version}
  * @param path the path pattern, for traces; empty if there is none
- * @param filters those in use, in the order of {@code docs/policies/README.md}
+ * @param filters those in use, in the order of {@code docs/reference/policies/README.md}
  * @param targets weighted upstreams; empty unless forwarding
  * @param request the merged request edits of the route and its policies
  * @param response the merged response edits

@@ -1,5 +1,10 @@
 package io.weir.node.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -12,6 +17,21 @@ public final class Repository {
 
     public static Path path(String fromRoot) {
         return ROOT.resolve(fromRoot);
+    }
+
+    /** Fails if a committed file differs from what its source gives. Under {@code ./weir docs --update}, it writes the file. */
+    public static void assertGenerated(Path file, String text) {
+        if (System.getenv("WEIR_UPDATE_DOCS") != null) {
+            try {
+                Files.writeString(file, text);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        assertThat(file)
+                .as("./weir docs --update writes it")
+                .content(StandardCharsets.UTF_8)
+                .isEqualTo(text);
     }
 
     private static Path root() {

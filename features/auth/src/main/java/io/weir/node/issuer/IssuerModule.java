@@ -32,6 +32,9 @@ public final class IssuerModule implements NodeModule {
                         "a mapping such as { issuer: https://api.example.com/oauth }",
                         TokenEndpoint::read,
                         Rule.TARGET)
+                .about("Issues OAuth 2 tokens for the API keys of consumers.")
+                .about("Issues OAuth 2 tokens for the API keys of consumers.")
+                .about("Issues OAuth 2 tokens for the API keys of consumers.")
                 .checkRoutes(IssuerModule::check)
                 .usesNothing());
     }

@@ -6,7 +6,8 @@ import io.weir.config.parse.AuthenticateReader;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.ServerUrls;
 import io.weir.config.parse.Units;
-import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
+import io.weir.config.parse.ValueTypes;
 import io.weir.node.issuer.decide.KeyRing;
 import java.net.URI;
 import java.time.Duration;
@@ -34,15 +35,26 @@ public record TokenEndpoint(
     private static final String AUDIENCE = "the aud of the tokens, a string or a list of strings";
 
     static TokenEndpoint read(String name, MappingReader fields) {
-        String issuer = fields.required("issuer", TokenEndpoint::issuer, ISSUER, "https://localhost");
-        List<String> audience = fields.oneOrMore("audience", AUDIENCE, ValueParsers::nonEmptyHeaderValue);
+        String issuer = fields.about("The `iss` of the tokens. Clients must reach the gateway at"
+                        + " this URL. It needs `https`, except on loopback.")
+                .required("issuer", ValueTypes.URL.parsedBy(TokenEndpoint::issuer, ISSUER), "https://localhost");
+        List<String> audience = fields.about("The `aud` of the tokens.", "the issuer")
+                .oneOrMore("audience", ValueTypes.ASCII.expecting(AUDIENCE));
         if (fields.isEmptyList("audience")) {
             fields.mistake("audience", "is empty", AUDIENCE);
         }
-        Duration lifetime = duration(fields, "lifetime", Duration.ofSeconds(10), Duration.ofHours(24))
-                .orElse(Duration.ofMinutes(15));
-        Duration rotation = duration(fields, "key-rotation", Duration.ofMinutes(1), Duration.ofDays(365))
-                .orElse(Duration.ofDays(30));
+        Duration lifetime = fields.about("How long a token is valid. It is shorter if the API key expires sooner.")
+                .valueOr(
+                        "lifetime",
+                        ValueType.duration(Duration.ofSeconds(10), Duration.ofHours(24)),
+                        Duration.ofMinutes(15));
+        Duration rotation = fields.about(
+                        "How long each [signing key](reference/token-endpoint.md#signing-keys) is used. It must"
+                                + " not be shorter than `lifetime`.")
+                .valueOr(
+                        "key-rotation",
+                        ValueType.duration(Duration.ofMinutes(1), Duration.ofDays(365)),
+                        Duration.ofDays(30));
         if (rotation.compareTo(lifetime) < 0) {
             fields.mistake("key-rotation", "is shorter than lifetime", "at least " + Units.duration(lifetime));
         }
@@ -52,7 +64,9 @@ public record TokenEndpoint(
                 audience.isEmpty() ? List.of(issuer) : List.copyOf(audience),
                 lifetime,
                 rotation,
-                fields.value("key-set", ValueParsers::name, ValueParsers.NAME).orElse("default"),
+                fields.about("Another name replaces all signing keys at once, so"
+                                + " that no earlier token is accepted any more.")
+                        .valueOr("key-set", ValueTypes.NAME, "default"),
                 AuthenticateReader.failureLimit(fields));
         fields.end();
         return endpoint;
@@ -63,13 +77,6 @@ public record TokenEndpoint(
         return ServerUrls.secure(text)
                 .filter(url -> url.getRawPath().matches("(/(?!\\.\\.?(/|$))[\\w.~-]+){0,20}/?"))
                 .map(url -> text);
-    }
-
-    private static Optional<Duration> duration(MappingReader fields, String field, Duration min, Duration max) {
-        return fields.value(
-                field,
-                text -> Units.duration(text).filter(value -> value.compareTo(min) >= 0 && value.compareTo(max) <= 0),
-                "a duration from " + Units.duration(min) + " to " + Units.duration(max));
     }
 
     /** Its tokens pass wherever their issuer and one of their audiences is accepted. */

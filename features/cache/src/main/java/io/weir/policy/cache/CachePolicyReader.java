@@ -6,7 +6,8 @@ import io.weir.config.parse.HeaderEditTarget;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Units;
-import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
+import io.weir.config.parse.ValueTypes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +16,10 @@ import java.util.stream.Stream;
 /** Reads {@code cache}. */
 final class CachePolicyReader {
     private static final String KEY = "a mapping such as { query: [id, page], headers: [X-Tenant] }";
-    private static final String PARAMETER = "the name of a query parameter";
-    private static final String COOKIE = "the name of a cookie";
+    private static final ValueType<String> PARAMETER =
+            ValueType.text("parameter name", CachePolicyReader::parameter, "the name of a query parameter");
+    private static final ValueType<String> COOKIE =
+            ValueType.text("cookie name", CachePolicyReader::cookie, "the name of a cookie");
     private static final String DISK = "a mapping such as { path: cache, size: 4GiB }";
     private static final String PATH = "a folder relative to weir.node.data-dir, without '..'";
     private static final int MAX_FOLDER_NAME = 255;
@@ -33,40 +36,72 @@ final class CachePolicyReader {
     private CachePolicyReader() {}
 
     static CachePolicy read(String name, MappingReader fields) {
-        long memory = fields.size("memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
+        long memory = fields.about("The memory for stored responses on each node. It is outside of the heap.")
+                .size("memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
         long normal = Math.min(CachePolicy.MAX_ENTRY, memory);
-        long entry = fields.size("max-entry", normal, MIN_ENTRY, MAX_ENTRY);
-        Optional<MappingReader> key = fields.child("key", KEY);
+        long entry = fields.about(
+                        "The largest body that is stored. It must not be larger than `memory`.",
+                        "`8MiB`, or `memory` if that is less")
+                .size("max-entry", normal, MIN_ENTRY, MAX_ENTRY);
+        Optional<MappingReader> key = fields.about("The parts of a request that distinguish one response from another.")
+                .child("key", KEY);
         CachePolicy policy = new CachePolicy(
                 name,
                 memory,
                 entry,
-                key.filter(of -> of.has("query")).map(of -> of.words("query", PARAMETER, CachePolicyReader::parameter)),
-                key.map(of -> of.words("headers", ValueParsers.FIELD, ValueParsers::headerName))
+                key.filter(of -> of.has("query")).map(of -> of.about(
+                                "The parameters that distinguish responses. The others are not"
+                                        + " forwarded, unless a rule of the route uses them.",
+                                "the whole query")
+                        .words("query", PARAMETER)),
+                key.map(of -> of.about("The request headers that distinguish responses, besides those in `Vary`.")
+                                .words("headers", ValueTypes.HEADER))
                         .orElse(List.of()),
-                key.map(of -> of.words("cookies", COOKIE, CachePolicyReader::cookie))
+                key.map(of -> of.about("The cookies that distinguish responses.")
+                                .words("cookies", COOKIE))
                         .orElse(List.of()),
-                key.flatMap(of -> of.value("consumer", ValueParsers::bool, ValueParsers.TRUTH))
+                key.map(of -> of.about(
+                                        "Each consumer gets separate responses, by its name, groups and plan. So does each"
+                                                + " `Authorization` header that is forwarded. The route needs `authenticate`.")
+                                .flag("consumer", false))
                         .orElse(false),
-                key.flatMap(of -> of.value("authenticated", ValueParsers::bool, ValueParsers.TRUTH))
+                key.map(of -> of.about("A request with credentials gets a response that was stored for"
+                                        + " anonymous requests only if that has `public`, `s-maxage` or"
+                                        + " `must-revalidate`. With `false`, it always gets it.")
+                                .flag("authenticated", true))
                         .orElse(true),
-                fields.duration("heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
-                fields.duration("negative", Duration.ZERO, Duration.ZERO),
-                fields.flag("strip-tags", false),
-                fields.flag("cluster", true),
-                fields.child("disk", DISK).map(disk -> disk(disk, entry)),
+                fields.about("A response without an explicit lifetime is fresh for a tenth of the time since its"
+                                + " `Last-Modified`, but at most for this long. With `0`, it is not fresh at all.")
+                        .duration("heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
+                fields.about("How long the statuses 404, 405, 410, 414 and 501 are"
+                                + " fresh if they have no explicit lifetime.")
+                        .duration("negative", Duration.ZERO, Duration.ZERO),
+                fields.about("Removes `Cache-Tag` and `Surrogate-Key` from responses.")
+                        .flag("strip-tags", false),
+                fields.about("The nodes share their stored responses.").flag("cluster", true),
+                fields.about("Stores responses on each node's disk too.")
+                        .child("disk", DISK)
+                        .map(disk -> disk(disk, entry)),
                 key.map(CachePolicyReader::queryRules).orElse(CachePolicy.QueryRules.NONE),
-                fields.value("client-no-cache", ValueParsers.either("ignore", "honor"), "honor or ignore")
-                        .orElse(false),
-                fields.child("bypass", "a mapping such as { cookies: [session] }")
+                fields.about("With `ignore`, the `Cache-Control` and `Pragma` of requests have no"
+                                + " effect on the cache, so that a reload does not reach the backend.")
+                        .valueOr("client-no-cache", ValueType.either("ignore", "honor"), false),
+                fields.about("A request that has one of these, with any value, neither uses nor fills the cache.")
+                        .child("bypass", "a mapping such as { cookies: [session] }")
                         .map(CachePolicyReader::bypass)
                         .orElse(CachePolicy.Bypass.NONE),
-                fields.value(
-                        "status-header",
-                        text -> HeaderEditTarget.addableHeader(text)
-                                .filter(header -> !header.equalsIgnoreCase("Cache-Status")),
-                        "a header name, e.g. X-Cache-Status"),
-                key.map(of -> of.words("ignore-headers", ValueParsers.FIELD, ValueParsers::headerName))
+                fields.about("A response header that says what the cache did, such as `HIT`,"
+                                + " `MISS` or `BYPASS`. It has the access log's `cache` in"
+                                + " capitals, and replaces the backend's header of that name.")
+                        .value(
+                                "status-header",
+                                ValueTypes.HEADER.parsedBy(
+                                        text -> HeaderEditTarget.addableHeader(text)
+                                                .filter(header -> !header.equalsIgnoreCase("Cache-Status")),
+                                        "a header name, e.g. X-Cache-Status")),
+                key.map(of -> of.about("Headers that policies set and on which responses do not"
+                                        + " depend, such as a trace id from `ext-authz`.")
+                                .words("ignore-headers", ValueTypes.HEADER))
                         .orElse(List.of()));
         key.ifPresent(MappingReader::end);
         fields.end();
@@ -84,9 +119,10 @@ final class CachePolicyReader {
 
     private static CachePolicy.Bypass bypass(MappingReader fields) {
         CachePolicy.Bypass bypass = new CachePolicy.Bypass(
-                fields.words("cookies", COOKIE, CachePolicyReader::cookie),
-                fields.words("headers", ValueParsers.FIELD, ValueParsers::headerName),
-                fields.words("query", PARAMETER, CachePolicyReader::parameter));
+                fields.about("The names of cookies. A name that ends in `*` is a prefix, as in `logged_in_*`.")
+                        .words("cookies", COOKIE),
+                fields.about("The names of request headers.").words("headers", ValueTypes.HEADER),
+                fields.about("The names of query parameters.").words("query", PARAMETER));
         fields.end();
         if (bypass.equals(CachePolicy.Bypass.NONE)) {
             fields.mistakes().add(fields.place(), "has no names", "at least one in cookies, headers or query");
@@ -99,12 +135,19 @@ final class CachePolicyReader {
             key.mistake("ignore-query", "cannot be combined with query", "one of the two");
         }
         return new CachePolicy.QueryRules(
-                key.flag("sort-query", false), key.words("ignore-query", PARAMETER, CachePolicyReader::parameter));
+                key.about("`?a=1&b=2` and `?b=2&a=1` share a response. The values of one name"
+                                + " keep their order, and the backend gets the client's order.")
+                        .flag("sort-query", false),
+                key.about("The parameters that do not distinguish responses. They are not forwarded. A name"
+                                + " that ends in `*` is a prefix, as in `utm_*`. Use either this or `query`.")
+                        .words("ignore-query", PARAMETER));
     }
 
     private static CachePolicy.Disk disk(MappingReader fields, long entry) {
-        String path = fields.required("path", CachePolicyReader::path, PATH, "cache");
-        long size = fields.size("size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
+        String path = fields.about("The folder, relative to `weir.node.data-dir`.")
+                .required("path", ValueType.text("path", CachePolicyReader::path, PATH), "cache");
+        long size = fields.about("The disk space on each node. It must be at least eight times `max-entry`.")
+                .size("size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
         fields.end();
         if (size < DISK_ENTRIES * entry) {
             String min = Units.size(DISK_ENTRIES * entry);

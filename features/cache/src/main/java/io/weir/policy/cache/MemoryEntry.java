@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 class MemoryEntry extends CacheSlot implements StoredBody {
     private static final AtomicIntegerFieldUpdater<MemoryEntry> HOLDERS =
             AtomicIntegerFieldUpdater.newUpdater(MemoryEntry.class, "holders");
-    /** This object, the table's node and slot, Caffeine's node and sketch (features/cache/docs/design.md). */
+    /** This object, the table's node and slot, Caffeine's node and sketch (docs/dev/cache.md). */
     private static final int OVERHEAD = 136;
 
     private final Memory memory;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A rule about caches as a row of a table, over real sockets: a first request and its answer, a second request and the answer that
  * the backend would give to it, and what the client then gets: {@code stored}, {@code asked} (the backend's new answer, without
  * conditions of the gateway), {@code validated} (the backend was asked whether what is stored still holds), {@code replaced} (and
- * it did not), or {@code none}; with the status where that is not 200. The rule begins with its section: features/cache/docs/rfc9111.md has them all.
+ * it did not), or {@code none}; with the status where that is not 200. The rule begins with its section: docs/dev/rfc9111.md has them all.
  */
 public final class CacheRow {
     private CacheRow() {}

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Issuers, secrets, names and claims in the forms that providers use, and the reasons for denials. */
 @Tag("wire")
@@ -300,10 +301,11 @@ class IdentitiesOnTheWireTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"ES256", "RS256"})
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
-    void ecdsaUsesTheNativeProvider() {
-        assertThat(SignatureProvider.prepare(TestKey.of("ES256", "k").publicKey())
+    void ecdsaAndRsaUseTheNativeProvider(String algorithm) {
+        assertThat(SignatureProvider.prepare(TestKey.of(algorithm, "k").publicKey())
                         .provider())
                 .isPresent();
     }

@@ -5,7 +5,7 @@ import io.weir.protocol.http.Problem.Fault;
 import java.util.List;
 
 /**
- * GraphQL problems, each listed in {@code docs/errors.md}. Their {@code errors} have the {@code message} that GraphQL
+ * GraphQL problems, each listed in {@code docs/reference/errors.md}. Their {@code errors} have the {@code message} that GraphQL
  * clients expect.
  */
 final class GraphqlProblems {

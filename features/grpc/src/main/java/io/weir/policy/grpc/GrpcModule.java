@@ -20,6 +20,9 @@ public final class GrpcModule implements PolicyModule {
                                 GrpcPolicyReader::transcode,
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.CALLS_GRPC)
+                        .about("Lets clients call gRPC backends with JSON.")
+                        .about("Lets clients call gRPC backends with JSON.")
+                        .about("Lets clients call gRPC backends with JSON.")
                         .uses((policy, uses) -> uses.at(Stage.TRANSCODE).writes(Use.Part.BODY_FORMAT)),
                 PolicyKind.of(
                                 "grpc-web",
@@ -28,6 +31,9 @@ public final class GrpcModule implements PolicyModule {
                                 GrpcPolicyReader::web,
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.CALLS_GRPC)
+                        .about("Accepts gRPC-Web for gRPC backends.")
+                        .about("Accepts gRPC-Web for gRPC backends.")
+                        .about("Accepts gRPC-Web for gRPC backends.")
                         .uses((policy, uses) -> uses.at(Stage.GRPC_WEB_BODY).writes(Use.Part.BODY_FORMAT)));
     }
 

@@ -1,8 +1,8 @@
 package io.weir.policy.grpc;
 
 import io.weir.config.parse.MappingReader;
-import io.weir.config.parse.ValueParsers;
-import java.util.Optional;
+import io.weir.config.parse.ValueType;
+import io.weir.config.parse.ValueTypes;
 import java.util.regex.Pattern;
 
 /** Reads the policies {@code transcode} and {@code grpc-web}. */
@@ -16,19 +16,27 @@ final class GrpcPolicyReader {
     private GrpcPolicyReader() {}
 
     static GrpcPolicy.Transcode transcode(String name, MappingReader fields) {
-        String descriptors = fields.required("descriptors", ValueParsers::fileReference, FILE, "file:");
+        String descriptors = fields.about("The descriptor set from `protoc --include_imports"
+                        + " --descriptor_set_out=PATH`, of up to 16 MiB. Each node reads it"
+                        + " when a revision is prepared, and [after a change](reference/files.md).")
+                .required("descriptors", ValueTypes.FILE.expecting(FILE), "file:");
         if (!fields.has("services") || fields.isEmptyList("services")) {
             fields.missing("services", "at least one service");
         }
         GrpcPolicy.Transcode transcode = new GrpcPolicy.Transcode(
                 name,
                 descriptors,
-                fields.words("services", SERVICE, text -> Optional.of(text)
-                        .filter(word -> NAME.matcher(word).matches())),
-                fields.value("unknown-fields", ValueParsers.either("ignore", "refuse"), "refuse or ignore")
-                        .orElse(false),
-                fields.flag("defaults", false),
-                messageBytes(fields));
+                fields.about("The full names of the services whose annotated methods are offered.")
+                        .words("services", ValueType.matching("name of a service", NAME, SERVICE)),
+                fields.about("What happens to JSON members and query parameters that have no field"
+                                + " in the message: the request gets 400, or they are ignored.")
+                        .valueOr("unknown-fields", ValueType.either("ignore", "refuse"), false),
+                fields.about("Responses include the fields that have default values, such as"
+                                + " `0`, `\"\"`, `false`, `[]` and `{}`. Unset messages, `optional`"
+                                + " fields and members of a `oneof` are always left out.")
+                        .flag("defaults", false),
+                messageBytes(fields.about("The largest request body and the largest response message, which are held in"
+                        + " memory. A larger request gets 413, and a larger response becomes a 502.")));
         fields.end();
         if (transcode.services().stream().distinct().count()
                 != transcode.services().size()) {
@@ -38,7 +46,10 @@ final class GrpcPolicyReader {
     }
 
     static GrpcPolicy.Web web(String name, MappingReader fields) {
-        GrpcPolicy.Web web = new GrpcPolicy.Web(name, messageBytes(fields));
+        GrpcPolicy.Web web = new GrpcPolicy.Web(
+                name,
+                messageBytes(fields.about("The largest request body in the text form, which is"
+                        + " held in memory. A larger one gets 413.")));
         fields.end();
         return web;
     }

@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import io.weir.protocol.http.Problem;
 
-/** Transcoding and gRPC-Web problems, each listed in {@code docs/errors.md}. */
+/** Transcoding and gRPC-Web problems, each listed in {@code docs/reference/errors.md}. */
 final class GrpcProblems {
     static final Problem NO_PATH = Problem.of(404, "no-operation", "No matching operation");
     static final Problem NO_METHOD = Problem.of(405, "method-not-allowed", "Method not allowed");

@@ -19,6 +19,9 @@ public final class BrowserModule implements CoreModule {
                                 CorsReader::read,
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.OPENS)
+                        .about("Allows the pages of other origins to read responses.")
+                        .about("Allows the pages of other origins to read responses.")
+                        .about("Allows the pages of other origins to read responses.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "csrf",
@@ -27,6 +30,9 @@ public final class BrowserModule implements CoreModule {
                                 CsrfReader::read,
                                 Rule.GUARDS,
                                 Rule.ONLY_LIMITS)
+                        .about("Rejects requests that the pages of other origins have forged.")
+                        .about("Rejects requests that the pages of other origins have forged.")
+                        .about("Rejects requests that the pages of other origins have forged.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "security-headers",
@@ -34,6 +40,9 @@ public final class BrowserModule implements CoreModule {
                                 "a mapping such as { frames: same-origin }, or {}",
                                 SecurityHeadersReader::read,
                                 Rule.ONCE_PER_ROUTE)
+                        .about("Sends security headers to browsers.")
+                        .about("Sends security headers to browsers.")
+                        .about("Sends security headers to browsers.")
                         .usesNothing());
     }
 

@@ -1,8 +1,11 @@
 package io.weir.node.browser;
 
 import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.Syntax;
 import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
+import io.weir.config.parse.ValueTypes;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.BrowserPolicy.Cors;
 import java.time.Duration;
@@ -10,7 +13,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,18 +27,45 @@ final class CorsReader {
         if (!fields.has("origins")) {
             fields.missing("origins", "a list of origins, or *");
         }
-        boolean unsafe = fields.flag("unsafe-any-origin", false);
+        boolean unsafe = fields.about("Permits `credentials` together with `origins: \"*\"`, and wildcards for a whole"
+                        + " top-level domain. Every such site can then act in the name of its visitors.")
+                .flag("unsafe-any-origin", false);
         Cors cors = new Cors(
                 name,
-                list(fields, "origins", ORIGINS, text -> origin(text, unsafe), List.of()),
-                list(fields, "methods", ValueParsers.METHOD + "; or * alone", ValueParsers::method, Cors.METHODS),
-                list(fields, "headers", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
-                list(fields, "expose", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
+                list(
+                        fields.about("The origins whose pages may read responses, as browsers send them:"
+                                + " `https://app.example.com` or `http://localhost:3000`, without a path or a"
+                                + " default port. `https://*.example.com` matches one label, and"
+                                + " `https://**.example.com` one or more. `null` is for pages without an origin, and"
+                                + " `*` alone for all."),
+                        "origins",
+                        ValueType.text("origin", text -> origin(text, unsafe), ORIGINS),
+                        List.of()),
+                list(
+                        fields.about("The allowed methods, or `*` alone.", "`[GET, HEAD, POST]`"),
+                        "methods",
+                        ValueTypes.METHOD.expecting(ValueParsers.METHOD + "; or * alone"),
+                        Cors.METHODS),
+                list(
+                        fields.about("The allowed request headers, or `*` alone."
+                                + " `Content-Type: application/json` needs an entry too."),
+                        "headers",
+                        ValueTypes.HEADER.expecting(ValueParsers.FIELD + "; or * alone"),
+                        List.of()),
+                list(
+                        fields.about("Further response headers that pages may read, or `*` alone."),
+                        "expose",
+                        ValueTypes.HEADER.expecting(ValueParsers.FIELD + "; or * alone"),
+                        List.of()),
                 maxAge(fields),
-                fields.flag("credentials", false),
-                fields.flag("private-network", false),
-                fields.value("refused-preflight", ValueParsers.either("no-headers", "error"), "error or no-headers")
-                        .orElse(false));
+                fields.about("Allows cookies, passwords and client certificates. It cannot be combined"
+                                + " with `*` in `origins` or `expose`, or with the origin `null`.")
+                        .flag("credentials", false),
+                fields.about("Allows pages from public networks although the gateway is in a private one.")
+                        .flag("private-network", false),
+                fields.about("A refused preflight gets 403 (`error`), or 204 without CORS"
+                                + " headers (`no-headers`). Browsers treat both as a refusal.")
+                        .valueOr("refused-preflight", ValueType.either("no-headers", "error"), false));
         fields.end();
         check(fields, cors, unsafe);
         return cors;
@@ -50,17 +79,14 @@ final class CorsReader {
     }
 
     /** One or more values, or {@code *} alone. */
-    private static List<String> list(
-            MappingReader fields,
-            String field,
-            String expected,
-            Function<String, Optional<String>> parse,
-            List<String> normal) {
+    private static List<String> list(MappingReader fields, String field, ValueType<String> type, List<String> normal) {
         if (fields.tree(field) == null) {
             return normal;
         }
-        List<String> words =
-                fields.oneOrMore(field, expected, text -> text.equals("*") ? Optional.of(text) : parse.apply(text));
+        List<String> words = fields.oneOrMore(
+                field,
+                type.also(new Syntax.Text("", "\\*"))
+                        .parsedBy(text -> text.equals("*") ? Optional.of(text) : type.apply(text), type.expected()));
         if (words.contains("*") && words.size() > 1) {
             fields.mistake(field, "combines * with other values", "* alone, or a list without it");
         }
@@ -72,13 +98,18 @@ final class CorsReader {
 
     private static Duration maxAge(MappingReader fields) {
         String expected = "a duration with its unit, at most 1d; 0 disables preflight caching";
-        return fields.value(
+        return fields.about("How long browsers may cache the response to a preflight, in whole seconds.")
+                .valueOr(
                         "max-age",
-                        text -> Units.duration(text)
-                                .filter(age -> age.compareTo(MAX_DURATION) <= 0
-                                        && age.equals(age.truncatedTo(ChronoUnit.SECONDS))),
-                        expected)
-                .orElse(Cors.MAX_AGE);
+                        ValueType.duration(Duration.ZERO, MAX_DURATION)
+                                .parsedBy(CorsReader::wholeSeconds, expected)
+                                .spelledBy(Units::duration),
+                        Cors.MAX_AGE);
+    }
+
+    private static Optional<Duration> wholeSeconds(String text) {
+        return Units.duration(text)
+                .filter(age -> age.compareTo(MAX_DURATION) <= 0 && age.equals(age.truncatedTo(ChronoUnit.SECONDS)));
     }
 
     /** Rejects settings that would let any site act as its visitor, or that browsers would misinterpret. */

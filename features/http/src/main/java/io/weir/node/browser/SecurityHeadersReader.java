@@ -1,8 +1,11 @@
 package io.weir.node.browser;
 
 import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.Syntax;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
+import io.weir.config.parse.ValueTypes;
 import io.weir.node.browser.CorsReader.Origins;
 import io.weir.node.browser.decide.BrowserPolicy.SecurityHeader;
 import io.weir.node.browser.decide.BrowserPolicy.SecurityHeaders;
@@ -12,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Reads {@code security-headers}. */
@@ -45,8 +49,7 @@ final class SecurityHeadersReader {
     static SecurityHeaders read(String name, MappingReader fields) {
         Map<SecurityHeader, String> values = new EnumMap<>(SecurityHeader.class);
         for (SecurityHeader field : SecurityHeader.values()) {
-            String value = fields.value(field.word(), text -> value(field, text), expected(field))
-                    .orElse(field.defaultValue());
+            String value = fields.about(meaning(field)).valueOr(field.word(), type(field), field.defaultValue());
             if (!value.isEmpty() && !value.equals(OFF)) {
                 values.put(field, value);
             }
@@ -55,30 +58,47 @@ final class SecurityHeadersReader {
                 name,
                 values,
                 frames(fields, values),
-                fields.flag("override", true),
-                fields.tree("remove") != null
-                        ? fields.words(
-                                "remove", ValueParsers.FIELD + " that may be edited", SecurityHeadersReader::editable)
-                        : SecurityHeaders.REMOVED);
+                fields.about("With `false`, the headers that the backend sends are kept.")
+                        .flag("override", true),
+                fields.about("The headers that are removed from the responses of backends.")
+                        .wordsOr(
+                                "remove",
+                                ValueTypes.HEADER.parsedBy(
+                                        SecurityHeadersReader::editable, ValueParsers.FIELD + " that may be edited"),
+                                SecurityHeaders.REMOVED));
         fields.end();
         return headers;
     }
 
-    private static String expected(SecurityHeader field) {
-        Set<String> words = WORDS.get(field);
-        return words == null
-                ? ValueParsers.VALUE + ", at most " + MAX_LENGTH + " characters, or off"
-                : String.join(", ", words.stream().sorted().toList()) + " or off";
+    private static String meaning(SecurityHeader field) {
+        return switch (field) {
+            case X_CONTENT_TYPE_OPTIONS ->
+                "The header `X-Content-Type-Options`. Here and in the other fields, `off` omits the header.";
+            case REFERRER_POLICY -> "The header `Referrer-Policy`.";
+            case PERMISSIONS_POLICY -> "The header `Permissions-Policy`.";
+            case CROSS_ORIGIN_OPENER_POLICY ->
+                "The header `Cross-Origin-Opener-Policy`. A login in a pop-up"
+                        + " of another origin needs `same-origin-allow-popups`.";
+            case CROSS_ORIGIN_RESOURCE_POLICY ->
+                "The header `Cross-Origin-Resource-Policy`. Images and"
+                        + " scripts for other sites need `cross-origin`.";
+            case CROSS_ORIGIN_EMBEDDER_POLICY -> "The header `Cross-Origin-Embedder-Policy`.";
+            case CONTENT_SECURITY_POLICY ->
+                "The header `Content-Security-Policy`. Without it, that of the backend is kept.";
+        };
     }
 
-    private static Optional<String> value(SecurityHeader field, String text) {
+    private static ValueType<String> type(SecurityHeader field) {
         Set<String> words = WORDS.get(field);
-        boolean known = words == null
-                ? !text.isEmpty()
-                        && text.length() <= MAX_LENGTH
-                        && ValueParsers.headerValue(text).isPresent()
-                : words.contains(text);
-        return known || text.equals(OFF) ? Optional.of(text) : Optional.empty();
+        return words == null
+                ? ValueTypes.ASCII
+                        .also(new Syntax.Words(List.of(OFF)))
+                        .parsedBy(
+                                text -> ValueParsers.headerValue(text)
+                                        .filter(value -> !value.isEmpty() && value.length() <= MAX_LENGTH),
+                                ValueParsers.VALUE + ", at most " + MAX_LENGTH + " characters, or off")
+                : ValueType.oneOf(
+                        Stream.concat(words.stream().sorted(), Stream.of(OFF)).toList(), Function.identity());
     }
 
     private static Optional<String> editable(String text) {
@@ -91,7 +111,19 @@ final class SecurityHeadersReader {
         if (fields.tree("frames") == null) {
             return said ? List.of(OFF) : List.of("deny");
         }
-        List<String> frames = fields.oneOrMore("frames", FRAMES, SecurityHeadersReader::frame);
+        List<String> frames = fields.about(
+                        "Who may show the pages in a frame: nobody (`deny`), `same-origin`, or"
+                                + " a list of `same-origin` and origins. It is sent as `X-Frame-Options`"
+                                + " and `frame-ancestors`, and `off` sends neither. A `frame-ancestors`"
+                                + " in `content-security-policy` takes precedence.",
+                        "`deny`")
+                .oneOrMore(
+                        "frames",
+                        ValueType.of(
+                                SecurityHeadersReader::frame,
+                                FRAMES,
+                                new Syntax.Words(List.of("off", "deny", "same-origin")),
+                                new Syntax.Text("origin", ".+://.+")));
         if (frames.size() > 1 && (frames.contains(OFF) || frames.contains("deny"))) {
             fields.mistake("frames", "combines off or deny with other values", FRAMES);
         }

@@ -21,6 +21,9 @@ public final class CompressionModule implements CoreModule {
                                 CodingPolicyReader::compress,
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.VARIES_RESPONSES)
+                        .about("Compresses responses.")
+                        .about("Compresses responses.")
+                        .about("Compresses responses.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "decompress",
@@ -28,6 +31,9 @@ public final class CompressionModule implements CoreModule {
                                 "a mapping, {} with the defaults",
                                 CodingPolicyReader::decompress,
                                 Rule.ONCE_PER_ROUTE)
+                        .about("Decodes compressed request bodies.")
+                        .about("Decodes compressed request bodies.")
+                        .about("Decodes compressed request bodies.")
                         .uses((policy, uses) -> uses.at(Stage.DECOMPRESS).writes(Use.Part.BODY_FORMAT)));
     }
 

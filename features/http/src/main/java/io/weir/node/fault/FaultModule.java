@@ -11,6 +11,9 @@ public final class FaultModule implements PolicyModule {
     public List<PolicyKind<?>> kinds() {
         return List.of(PolicyKind.of(
                         "fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read)
+                .about("Delays or fails requests, for tests.")
+                .about("Delays or fails requests, for tests.")
+                .about("Delays or fails requests, for tests.")
                 .usesNothing());
     }
 

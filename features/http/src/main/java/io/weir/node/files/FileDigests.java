@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /** The digests for entity tags. They depend only on the content, so they are the same on all nodes. Blocks; thread-safe. */
 final class FileDigests {
-    /** A request waits while a file of up to this size is read. */
-    static final long MAX_AWAITED = 32 * 1024 * 1024;
+    /** A request waits while a file of up to this size is read. It gets 503 after 5 s, so a slow disk must manage this. */
+    static final long MAX_AWAITED = 4 * 1024 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(FileDigests.class);
     private static final int DIGEST_BYTES = 12;

@@ -21,6 +21,9 @@ public final class ProtectionModule implements CoreModule {
                                 Rule.GUARDS,
                                 Rule.ONLY_LIMITS,
                                 Rule.ONCE_PER_ROUTE)
+                        .about("Redirects plain HTTP requests to HTTPS.")
+                        .about("Redirects plain HTTP requests to HTTPS.")
+                        .about("Redirects plain HTTP requests to HTTPS.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "hsts",
@@ -28,6 +31,9 @@ public final class ProtectionModule implements CoreModule {
                                 "a mapping such as { max-age: 365d }",
                                 HttpsPolicyReader::hsts,
                                 Rule.ONCE_PER_ROUTE)
+                        .about("Tells browsers to use only HTTPS.")
+                        .about("Tells browsers to use only HTTPS.")
+                        .about("Tells browsers to use only HTTPS.")
                         .usesNothing(),
                 AddressPolicyReader.KIND.usesNothing(),
                 PolicyKind.of(
@@ -37,6 +43,9 @@ public final class ProtectionModule implements CoreModule {
                                 RequestLimitsReader::read,
                                 Rule.GUARDS,
                                 Rule.ONLY_LIMITS)
+                        .about("Limits the size and the type of requests.")
+                        .about("Limits the size and the type of requests.")
+                        .about("Limits the size and the type of requests.")
                         .usesNothing());
     }
 

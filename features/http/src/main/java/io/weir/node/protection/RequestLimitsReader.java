@@ -2,6 +2,7 @@ package io.weir.node.protection;
 
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,13 +21,21 @@ final class RequestLimitsReader {
     private RequestLimitsReader() {}
 
     static RequestLimits read(String name, MappingReader fields) {
-        List<String> types = fields.oneOrMore("content-types", TYPE, RequestLimitsReader::type);
+        List<String> types = fields.about(
+                        "The accepted types of bodies, such as `application/json`, `text/*` or"
+                                + " `application/*+json`.",
+                        "any type")
+                .oneOrMore("content-types", ValueType.text("media type", RequestLimitsReader::type, TYPE));
         RequestLimits limits = new RequestLimits(
                 name,
-                fields.size("body", 0, 1, MAX_BODY),
-                Math.toIntExact(fields.size("uri", 0, 1, MAX_URI)),
+                fields.about("The largest body, as it is sent. For the decoded size of compressed"
+                                + " bodies, see [decompress](reference/policies/decompress.md).")
+                        .size("body", 0, 1, MAX_BODY),
+                Math.toIntExact(fields.about("The greatest length of path and query together, in normal form.")
+                        .size("uri", 0, 1, MAX_URI)),
                 types,
-                fields.flag("require-content-type", !types.isEmpty()));
+                fields.about("Rejects bodies that have no type.", "`true` with `content-types`, otherwise `false`")
+                        .flag("require-content-type", !types.isEmpty()));
         fields.end();
         if (fields.isEmptyList("content-types")) {
             fields.mistake("content-types", "is empty", "at least one media type, or omit the field");

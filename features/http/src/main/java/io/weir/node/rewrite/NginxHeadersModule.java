@@ -18,6 +18,9 @@ public final class NginxHeadersModule implements PolicyModule {
                         "a mapping such as { client-certificate: names }, or {}",
                         NginxHeadersReader::read,
                         Rule.ONCE_PER_ROUTE)
+                .about("Sets `X-Real-IP` and the other headers that ingress-nginx sends.")
+                .about("Sets `X-Real-IP` and the other headers that ingress-nginx sends.")
+                .about("Sets `X-Real-IP` and the other headers that ingress-nginx sends.")
                 .uses((policy, uses) -> uses.at(Stage.SANITIZE)
                         .writes(
                                 Use.Part.HEADER,

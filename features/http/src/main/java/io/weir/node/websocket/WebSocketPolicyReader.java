@@ -2,6 +2,7 @@ package io.weir.node.websocket;
 
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.ValueType;
 import io.weir.node.state.CoreContext;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,7 +16,8 @@ final class WebSocketPolicyReader {
 
     /** Empty if the policy is of another kind. */
     static Optional<WebSocketPolicy> read(String name, MappingReader fields) {
-        if (!(fields.tree("websocket") instanceof SyntaxNode.Scalar word)) {
+        if (!(fields.takes("websocket", ValueType.words("false")).tree("websocket")
+                instanceof SyntaxNode.Scalar word)) {
             return fields.child("websocket", EXPECTED).map(policy -> bounds(name, policy));
         }
         if (!word.text().equals("false")) {
@@ -28,8 +30,10 @@ final class WebSocketPolicyReader {
         WebSocketPolicy policy = new WebSocketPolicy(
                 name,
                 true,
-                fields.duration("idle", CoreContext.TUNNEL_IDLE, MIN_IDLE),
-                fields.duration("lifetime", Duration.ZERO, Duration.ZERO));
+                fields.about("A WebSocket is closed with code 1001 after this time without data from either side.")
+                        .duration("idle", CoreContext.TUNNEL_IDLE, MIN_IDLE),
+                fields.about("A WebSocket is closed with code 1001 after this time. With `0`, there is no limit.")
+                        .duration("lifetime", Duration.ZERO, Duration.ZERO));
         fields.end();
         return policy;
     }

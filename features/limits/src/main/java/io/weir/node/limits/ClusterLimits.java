@@ -65,7 +65,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean warmedUp = new AtomicBoolean();
     private final AtomicInteger owned = new AtomicInteger();
-    private final KeyCapacity slowCapacity = KeyCapacity.ofHeap();
+    /** Leaves room for the buckets of a node that fails, and for their copies while they move. */
+    private final KeyCapacity slowCapacity = KeyCapacity.ofHeap(5);
+
     private final ActorRef<Object> agent;
 
     private ClusterLimits(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {

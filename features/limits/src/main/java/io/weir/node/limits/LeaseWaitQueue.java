@@ -8,6 +8,7 @@ import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Waiter;
+import io.weir.node.support.LogThrottle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Requests waiting for a first lease, in arrival order. Each is decided exactly once: when its cell has a token, when
@@ -26,8 +29,10 @@ import org.jspecify.annotations.Nullable;
  * agent.
  */
 final class LeaseWaitQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseWaitQueue.class);
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
 
+    private final LogThrottle fullLog = new LogThrottle();
     private final NodeLeases nodeLeases;
     private final ConcurrentLinkedQueue<Waiting> newcomers = new ConcurrentLinkedQueue<>();
     private final Map<LimitCell, ArrayDeque<Waiting>> waiting = new HashMap<>();
@@ -72,6 +77,10 @@ final class LeaseWaitQueue {
         for (Waiting one = newcomers.poll(); one != null; one = newcomers.poll()) {
             LimitCell cell = nodeLeases.cell(one.table(), one.key(), nowNanos);
             if (cell == null) {
+                if (fullLog.tryAcquire()) {
+                    LOG.warn(
+                            "Low on memory: the rate limits have too many keys in use, or too long ones, so new keys get 429");
+                }
                 tell(one, Admission.DENIED, 0, LOOK_AGAIN_NANOS);
                 continue;
             }

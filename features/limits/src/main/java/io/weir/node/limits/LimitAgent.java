@@ -12,6 +12,7 @@ import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.limits.decide.OwnerState;
 import io.weir.node.state.decide.KeyCapacity;
+import io.weir.node.support.LogThrottle;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
@@ -54,6 +55,8 @@ final class LimitAgent {
     private final AtomicInteger owned;
     private final LimitOutbox outbox;
     private final LimitNode node;
+    private final KeyCapacity slowCapacity;
+    private final LogThrottle fullLog = new LogThrottle();
     private final OnDemandTask timer;
     private final Runnable beforeStep;
 
@@ -63,6 +66,7 @@ final class LimitAgent {
     private boolean ticking;
     private long tickNanos;
     private boolean paused;
+    private long seenRefusals;
 
     /**
      * @param called set by the sender of {@link Own#ATTEND}
@@ -86,6 +90,7 @@ final class LimitAgent {
         this.called = called;
         this.owned = owned;
         this.outbox = new LimitOutbox(system, self, agent, shards);
+        this.slowCapacity = slowCapacity;
         this.node = new LimitNode(leases, outbox, slowCapacity, cell -> waiting.decide(cell, now), now);
         this.timer = Periodic.onDemand(context, "limits", Duration.ofNanos(LimitNode.BUSY_NANOS), Own.TICK);
         setMembers();
@@ -188,6 +193,11 @@ final class LimitAgent {
         ticking = false;
         node.tick(now);
         waiting.recheck(now);
+        long refusals = slowCapacity.refusals();
+        if (refusals > seenRefusals && fullLog.tryAcquire()) {
+            LOG.warn("Low on memory: the buckets of slow limits fill their part of the heap, so new keys get 429");
+        }
+        seenRefusals = refusals;
         long pausedFor = node.pausedFor(now);
         if (!paused && pausedFor >= REPORT_AFTER_NANOS) {
             paused = true;

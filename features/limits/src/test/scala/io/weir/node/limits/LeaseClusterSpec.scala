@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport
 import scala.jdk.CollectionConverters._
 import scala.jdk.OptionConverters._
 
-/** One limit on three nodes: what docs/limits.md promises. Everything in one process. */
+/** One limit on three nodes: what docs/reference/limits.md promises. Everything in one process. */
 class LeaseClusterSpec extends AnyFeatureSpec with GivenWhenThen with Matchers with Eventually with BeforeAndAfterAll {
   implicit override val patienceConfig: PatienceConfig =
     PatienceConfig(timeout = Span(30, Seconds), interval = Span(20, Millis))

@@ -46,6 +46,9 @@ public final class BudgetModule implements NodeModule {
                         Rule.ONLY_LIMITS,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
+                .about("Caps the spending on model APIs and tools.")
+                .about("Caps the spending on model APIs and tools.")
+                .about("Caps the spending on model APIs and tools.")
                 .checkRoutes(BudgetModule::check)
                 .uses((policy, uses) -> uses.at(Stage.BUDGET).judges(policy.keys())));
     }

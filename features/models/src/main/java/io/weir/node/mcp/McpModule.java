@@ -32,6 +32,9 @@ public final class McpModule implements CoreModule {
                         Rule.ONCE_PER_ROUTE,
                         Rule.NEEDS_UPSTREAM,
                         Rule.READS_MCP)
+                .about("Reads the calls to an MCP server, filters its tools, and leads clients to the login.")
+                .about("Reads the calls to an MCP server, filters its tools, and leads clients to the login.")
+                .about("Reads the calls to an MCP server, filters its tools, and leads clients to the login.")
                 .checkRoutes(McpModule::check)
                 .uses((policy, uses) -> uses.at(Stage.MCP)
                         .judges(Use.Part.BODY)

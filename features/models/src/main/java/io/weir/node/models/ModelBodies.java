@@ -35,7 +35,8 @@ public final class ModelBodies {
 
     /** The field {@code max-body} of a policy. */
     public static int maxBytes(MappingReader fields) {
-        return (int) fields.size("max-body", 8 << 20, 1024, 64 << 20);
+        return (int)
+                fields.about("The largest request. A larger one gets 413.").size("max-body", 8 << 20, 1024, 64 << 20);
     }
 
     /** A filter returns what this returns. */

@@ -30,6 +30,9 @@ public final class ModelsModule implements NodeModule {
                         Rule.ONCE_PER_ROUTE,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
+                .about("Chooses the providers of a model, and tries the next one after a failure.")
+                .about("Chooses the providers of a model, and tries the next one after a failure.")
+                .about("Chooses the providers of a model, and tries the next one after a failure.")
                 .uses((policy, uses) -> uses.at(Stage.MODELS).writes(Use.Part.UPSTREAM)));
     }
 

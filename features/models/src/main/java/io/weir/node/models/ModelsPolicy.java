@@ -3,6 +3,7 @@ package io.weir.node.models;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.ValueType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,15 +45,19 @@ public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBo
 
     static ModelsPolicy read(String name, MappingReader fields) {
         Map<String, List<Provider>> routes = new HashMap<>();
-        fields.items("routes", ROUTE, (item, at) -> {
-            MappingReader route = fields.item(item, at, ROUTE);
-            String model = route.required("model", ByName::pattern, ByName.EXPECTED, "");
-            if (routes.put(model, providers(route)) != null) {
-                route.mistake("model", "appears twice", "each model once");
-            }
-            route.end();
-            return model;
-        });
+        fields.about("The providers of each model. A request for a model"
+                        + " that has none gets 404 `model-not-found`.")
+                .items("routes", ROUTE, (item, at) -> {
+                    MappingReader route = fields.item(item, at, ROUTE);
+                    String model = route.about("The model that clients ask for: a name, the start of names"
+                                    + " such as `gpt-*`, or `\"*\"`. The longest match wins.")
+                            .required("model", ValueType.text("name", ByName::pattern, ByName.EXPECTED), "");
+                    if (routes.put(model, providers(route)) != null) {
+                        route.mistake("model", "appears twice", "each model once");
+                    }
+                    route.end();
+                    return model;
+                });
         if (!fields.has("routes") || fields.isEmptyList("routes")) {
             fields.missing("routes", "a list, each item " + ROUTE);
         }
@@ -63,7 +68,9 @@ public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBo
     }
 
     private static List<Provider> providers(MappingReader route) {
-        if (!(route.json("to") instanceof SyntaxNode.Sequence)) {
+        if (!(route.about("An upstream, or up to eight providers in the order in which they are tried.")
+                        .json("to")
+                instanceof SyntaxNode.Sequence)) {
             return List.of(new Provider(route.upstream("to"), Optional.empty(), Optional.empty()));
         }
         List<Provider> providers = route.items("to", PROVIDER, (item, at) -> provider(route.item(item, at, PROVIDER)));
@@ -75,16 +82,27 @@ public record ModelsPolicy(String name, ByName<List<Provider>> routes, int maxBo
 
     private static Provider provider(MappingReader fields) {
         Provider provider = new Provider(
-                fields.upstream("upstream"),
-                fields.value(
-                        "model",
-                        text -> ByName.pattern(text).filter(model -> !model.endsWith("*")),
-                        "the name of one model"),
-                fields.value(
-                        "base-path",
-                        text -> Optional.of(text.replaceFirst("/$", ""))
-                                .filter(path -> path.matches("(/[\\w:@-][\\w.:@-]*)*")),
-                        "a path such as /openai/v1"));
+                fields.about("The provider's upstream, with its own `host`, `tls` and"
+                                + " [`credentials`](reference/backend-credentials.md).")
+                        .upstream("upstream"),
+                fields.about("The model's name at this provider. Responses have that name.", "that of the client")
+                        .value(
+                                "model",
+                                ValueType.text(
+                                        "name",
+                                        text -> ByName.pattern(text).filter(model -> !model.endsWith("*")),
+                                        "the name of one model")),
+                fields.about(
+                                "Replaces the path before `/chat/completions` and the other"
+                                        + " [operations](reference/policies/budget.md#prices).",
+                                "that of the client")
+                        .value(
+                                "base-path",
+                                ValueType.text(
+                                        "path",
+                                        text -> Optional.of(text.replaceFirst("/$", ""))
+                                                .filter(path -> path.matches("(/[\\w:@-][\\w.:@-]*)*")),
+                                        "a path such as /openai/v1")));
         fields.end();
         return provider;
     }

@@ -2,7 +2,7 @@ package io.weir.node.models;
 
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.MappingReader;
-import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
@@ -29,7 +29,9 @@ public record Operations(List<String> patterns) {
     }
 
     public static Operations read(MappingReader fields) {
-        return new Operations(fields.oneOrMore(FIELD, EXPECTED, text -> ValueParsers.matching(FORM, text)));
+        return new Operations(fields.about("Further [operations](reference/policies/budget.md#other-operations) of the"
+                        + " provider that pass without a model or a price, such as `\"GET /v1/files/**\"`.")
+                .oneOrMore(FIELD, ValueType.matching("method and path", FORM, EXPECTED)));
     }
 
     /** What any policy of the route names. */

@@ -23,7 +23,7 @@ class BudgetCountersTest {
         Names names = new Names(new ArrayList<>());
         new BudgetCounters(Spending.NONE).registerMetrics(names);
 
-        assertThat(ROW.matcher(Files.readString(Repository.path("docs/metrics.md")))
+        assertThat(ROW.matcher(Files.readString(Repository.path("docs/reference/metrics.md")))
                         .results()
                         .map(row -> row.group(1)))
                 .isNotEmpty()

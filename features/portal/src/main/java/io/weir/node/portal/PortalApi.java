@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The JSON API of {@code docs/portal.md}. No call names a consumer: each works on that of its login. Runs on workers. */
+/** The JSON API of {@code docs/reference/portal.md}. No call names a consumer: each works on that of its login. Runs on workers. */
 final class PortalApi {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

@@ -40,6 +40,9 @@ public final class PortalModule implements NodeModule {
                         "a mapping such as { name: Acme, plans: [free] }",
                         PortalPolicy::read,
                         Rule.TARGET)
+                .about("Serves a portal in which customers sign up and manage their keys.")
+                .about("Serves a portal in which customers sign up and manage their keys.")
+                .about("Serves a portal in which customers sign up and manage their keys.")
                 .checkRoutes(PortalModule::check)
                 .usesNothing());
     }

@@ -3,6 +3,8 @@ package io.weir.node.portal;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
+import io.weir.config.parse.ValueTypes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,30 +49,46 @@ public record PortalPolicy(
     static PortalPolicy read(String name, MappingReader fields) {
         PortalPolicy portal = new PortalPolicy(
                 name,
-                fields.value(
+                fields.about("The title of the page.")
+                        .valueOr(
                                 "name",
-                                text -> Optional.of(text).filter(any -> !text.isBlank() && text.length() <= 100),
-                                "text of at most 100 characters")
-                        .orElse("API portal"),
-                fields.value(
-                        "logo",
-                        text -> ValueParsers.fileReference(text)
-                                .filter(file -> !imageType(file).isEmpty()),
-                        "file:PATH that ends in .svg, .png, .jpg or .webp"),
-                fields.value(
+                                ValueType.text(
+                                        "text",
+                                        text -> Optional.of(text)
+                                                .filter(any -> !text.isBlank() && text.length() <= 100),
+                                        "text of at most 100 characters"),
+                                "API portal"),
+                fields.about("An image on each node, of at most 256 KiB: `.svg`, `.png`, `.jpg` or `.webp`.")
+                        .value(
+                                "logo",
+                                ValueTypes.FILE.parsedBy(
+                                        text -> ValueParsers.fileReference(text)
+                                                .filter(file -> !imageType(file).isEmpty()),
+                                        "file:PATH that ends in .svg, .png, .jpg or .webp")),
+                fields.about("The colour of the header and the buttons. Write it in quotes.")
+                        .valueOr(
                                 "colour",
-                                text -> ValueParsers.matching(COLOUR, text),
-                                "a colour in quotes, such as \"#0b6bcb\"")
-                        .orElse("#0b6bcb"),
-                fields.oneOrMore("plans", "names of plans", ValueParsers::name).stream()
+                                ValueType.matching("`#RRGGBB`", COLOUR, "a colour in quotes, such as \"#0b6bcb\""),
+                                "#0b6bcb"),
+                fields
+                        .about("The plans that customers may choose.")
+                        .oneOrMore("plans", ValueTypes.NAME.expecting("names of plans"))
+                        .stream()
                         .distinct()
                         .toList(),
-                fields.integer("max-keys", 5, 1, 50),
-                fields.value(
-                        "api-url",
-                        text -> ValueParsers.matching(ORIGIN, text),
-                        "a URL without a path, such as https://api.example.com"),
-                fields.value("realm", ValueParsers::name, ValueParsers.NAME).orElse(""));
+                fields.about("The most keys of one customer. Keys that are about to expire,"
+                                + " such as rotated ones, have as many places again.")
+                        .integer("max-keys", 5, 1, 50),
+                fields.about(
+                                "The scheme, host and port of the APIs, for examples and downloads.",
+                                "that of the portal, with the host and listener that a route requires")
+                        .value(
+                                "api-url",
+                                ValueType.matching(
+                                        "URL", ORIGIN, "a URL without a path, such as https://api.example.com")),
+                fields.about("Portals with the same realm share their customers, so give"
+                                + " each product its own. Do not change it later.")
+                        .valueOr("realm", ValueTypes.NAME, ""));
         if (!fields.has("plans") || fields.isEmptyList("plans")) {
             fields.missing("plans", "the plans that customers may choose");
         }

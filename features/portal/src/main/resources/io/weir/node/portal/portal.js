@@ -1,4 +1,4 @@
-// The portal's page. It uses only the JSON API of docs/portal.md, and makes text nodes of all that it gets.
+// The portal's page. It uses only the JSON API of docs/reference/portal.md, and makes text nodes of all that it gets.
 const main = document.querySelector('main');
 const OVERLAPS = { 3600: 'For 1 hour', 86400: 'For 1 day', 604800: 'For 7 days', 2592000: 'For 30 days', 0: 'Not at all' };
 const STATUS_MILLIS = 6000;

@@ -7,6 +7,7 @@ import io.weir.config.model.RewritePolicy;
 import io.weir.config.parse.HeaderEditTarget;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.ValueTypes;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,8 +25,16 @@ final class RequestIdReader {
     static RequestIdPolicy read(String name, MappingReader fields) {
         RequestIdPolicy policy = new RequestIdPolicy(
                 name,
-                fields.value("header", RequestIdReader::header, EXPECTED).orElse(RequestIdPolicy.HEADER),
-                fields.flag("trust", true));
+                fields.about("The header with the request id. Its name begins with `X-` or ends"
+                                + " with `-Id`, and is none of `X-Forwarded-*` and `X-Consumer-*`. No"
+                                + " other policy and no edit of the route may write it.")
+                        .valueOr(
+                                "header",
+                                ValueTypes.HEADER.parsedBy(RequestIdReader::header, EXPECTED),
+                                RequestIdPolicy.HEADER),
+                fields.about("Keeps the id that the client sends, if that has 1 to 128 characters without"
+                                + " spaces, quotes and backslashes. With `false`, each request gets a new id.")
+                        .flag("trust", true));
         fields.end();
         return policy;
     }

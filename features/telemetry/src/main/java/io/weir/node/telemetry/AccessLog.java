@@ -159,7 +159,7 @@ final class AccessLog {
         public void close() {}
     }
 
-    /** Formats a TCP connection as an access log line (fields: docs/access-log.md). One per loop. */
+    /** Formats a TCP connection as an access log line (fields: docs/reference/access-log.md). One per loop. */
     static final class TcpLine {
         private static final byte[] TIME = "\"time\":".getBytes(StandardCharsets.US_ASCII);
         private static final byte[] LISTENER = further("listener");

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Formats an exchange as a line of the access log (docs/access-log.md), without allocating. One per loop; not thread-safe. */
+/** Formats an exchange as a line of the access log (docs/reference/access-log.md), without allocating. One per loop; not thread-safe. */
 final class AccessLogFormatter {
     private static final String COMMON = "{client} - {consumer} [{commonTime}] \"{requestLine}\" {status} {bytesOut}";
     private static final String COMBINED = COMMON + " \"{referer}\" \"{userAgent}\"";

@@ -1,7 +1,7 @@
 package io.weir.node.telemetry;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.AccessLogSettingsReader;
 import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -118,7 +118,7 @@ public final class LogResource implements AdminExtension {
         Set<Integer> statuses = new HashSet<>();
         for (String status :
                 call.query("status").map(list -> List.of(list.split(",", -1))).orElse(List.of())) {
-            statuses.addAll(NodeSettingsReader.statuses(status.strip())
+            statuses.addAll(AccessLogSettingsReader.statuses(status.strip())
                     .orElseThrow(() -> AdminException.invalidValue(
                             "status", status, "statuses such as 429, 5xx or 400-404, separated by commas")));
         }

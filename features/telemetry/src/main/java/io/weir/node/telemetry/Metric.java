@@ -20,7 +20,7 @@ import kamon.metric.MeasurementUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of this package; {@code docs/metrics.md} gives operator guidance for each. Exported names use underscores
+ * The metrics of this package; {@code docs/reference/metrics.md} gives operator guidance for each. Exported names use underscores
  * for dots and end with the unit and, for counters, {@code _total}.
  *
  * <p>Metrics with a {@link Series} are counted on the loops: one line here adds a per-exchange counter, and {@link

@@ -13,6 +13,7 @@ import io.weir.config.parse.RewriteReader;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.TemplateReader;
 import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
 import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.Transform.BodySteps.Edit;
 import io.weir.policy.transform.Transform.BodySteps.Op;
@@ -38,7 +39,9 @@ final class BodyStepsReader {
 
     /** Empty when there are none. */
     static Optional<BodySteps> read(MappingReader fields, boolean ofResponse) {
-        if (!fields.has("body")) {
+        if (!fields.about("The [steps](reference/policies/transform.md#editing-bodies)"
+                        + " that edit the body, in order.")
+                .has("body")) {
             return Optional.empty();
         }
         List<Step> steps = new ArrayList<>();
@@ -53,10 +56,15 @@ final class BodyStepsReader {
     private static Optional<Step> step(MappingReader fields, boolean ofResponse) {
         Optional<Edit> patch = PatchReader.read(fields);
         Optional<Edit> merge = merge(fields);
-        Optional<Edit> project = fields.value("project", ValueParsers::any, "an expression in JSONata")
+        Optional<Edit> project = fields.about("An expression of up to 4,000 characters, whose result replaces the"
+                        + " body. A step has exactly one of `patch`, `merge` and `project`.")
+                .value(
+                        "project",
+                        ValueType.text("expression in JSONata", ValueParsers::any, "an expression in JSONata"))
                 .map(text -> project(fields, text));
         List<Statuses> when = ofResponse
-                ? fields.child("when", RewriteReader.WHEN)
+                ? fields.about("The step applies only to some responses.", "`{ status: 2xx }`")
+                        .child("when", RewriteReader.WHEN)
                         .map(RewriteReader::when)
                         .orElse(SUCCESS_STATUSES)
                 : List.of();
@@ -69,7 +77,7 @@ final class BodyStepsReader {
     }
 
     private static Optional<Edit> merge(MappingReader fields) {
-        SyntaxNode tree = fields.json("merge");
+        SyntaxNode tree = fields.about("A JSON Merge Patch (RFC 7396).").json("merge");
         if (tree == null) {
             return Optional.empty();
         }
@@ -132,16 +140,17 @@ final class BodyStepsReader {
         private static final String OPERATIONS = "a list of operations such as { op: remove, path: /debug }";
         private static final String OPERATION = "an operation such as { op: remove, path: /debug }";
         private static final String POINTER = "a JSON Pointer such as /a/0, with ~1 for a slash and ~0 for a tilde";
-        private static final String OPS = "add, remove, replace, move, copy or test";
+
         private static final Pattern POINTERS = Pattern.compile("(?s)(?!.*~(?![01]))(?:/.*)?");
 
         private PatchReader() {}
 
         /** Empty if the step is not a patch. */
         static Optional<Edit> read(MappingReader fields) {
-            boolean skipped = fields.value("on-failure", ValueParsers.either("skip", "refuse"), "refuse or skip")
-                    .orElse(false);
-            if (!fields.has("patch")) {
+            boolean skipped = fields.about("What happens when the patch fails: the client gets"
+                            + " an error, or the body stays unchanged.")
+                    .valueOr("on-failure", ValueType.either("skip", "refuse"), false);
+            if (!fields.about("A JSON Patch (RFC 6902).").has("patch")) {
                 if (fields.has("on-failure")) {
                     fields.mistake("on-failure", "has no effect here", "on-failure only with patch");
                 }
@@ -158,13 +167,15 @@ final class BodyStepsReader {
         }
 
         private static Operation operation(MappingReader fields) {
-            Op op = fields.required("op", PatchReader::op, OPS, Op.TEST);
-            String path = pointer(fields, "path").orElse("");
+            Op op = fields.about("The operation.").required("op", ValueType.oneOf(Op.values()), Op.TEST);
+            String path = pointer(fields.about("Where the operation applies."), "path")
+                    .orElse("");
             if (!fields.has("path")) {
                 fields.missing("path", POINTER);
             }
-            Optional<String> from = pointer(fields, "from");
-            SyntaxNode tree = fields.json("value");
+            Optional<String> from = pointer(fields.about("Where `move` and `copy` take the value from."), "from");
+            SyntaxNode tree =
+                    fields.about("The value for `add`, `replace` and `test`.").json("value");
             Optional<String> value = Optional.ofNullable(tree).map(json -> BodyStepsReader.text(fields, "value", json));
             fields.end();
             if (fields.has("op")) {
@@ -173,17 +184,9 @@ final class BodyStepsReader {
             return new Operation(op, path, from, value);
         }
 
-        private static Optional<Op> op(String text) {
-            return ValueParsers.oneOf(Op.values(), EnumNames::of, text);
-        }
-
         /** The empty pointer selects the whole body. */
         private static Optional<String> pointer(MappingReader fields, String field) {
-            return fields.value(
-                    field,
-                    text -> Optional.of(text)
-                            .filter(one -> POINTERS.matcher(one).matches()),
-                    POINTER);
+            return fields.value(field, ValueType.matching("JSON Pointer", POINTERS, POINTER));
         }
 
         private static void check(MappingReader fields, Op op, String path, Optional<String> from) {

@@ -196,7 +196,7 @@ final class EditSteps {
         }
     }
 
-    /** Body edit errors, each listed in {@code docs/errors.md}. */
+    /** Body edit errors, each listed in {@code docs/reference/errors.md}. */
     static final class EditFaults {
         private static final Problem UNEDITABLE = Problem.of(422, "uneditable-body", "The body cannot be transformed");
         private static final Problem TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");

@@ -24,6 +24,9 @@ public final class TransformModule implements PolicyModule {
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC,
                         Rule.CHANGES_BODIES)
+                .about("Converts bodies between formats, and edits them.")
+                .about("Converts bodies between formats, and edits them.")
+                .about("Converts bodies between formats, and edits them.")
                 .uses(TransformModule::declare));
     }
 

@@ -3,7 +3,7 @@ package io.weir.policy.transform;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.Problem;
 
-/** Conversion problems, each listed in {@code docs/errors.md}. */
+/** Conversion problems, each listed in {@code docs/reference/errors.md}. */
 final class TransformProblems {
     static final Problem WRONG_TYPE = Problem.of(415, "unsupported-media-type", "Unsupported media type");
     static final Problem ENCODED = WRONG_TYPE.withDetail("The body has a content coding");

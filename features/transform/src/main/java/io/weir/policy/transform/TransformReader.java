@@ -1,9 +1,10 @@
 package io.weir.policy.transform;
 
 import io.weir.config.model.BodyFormat;
-import io.weir.config.model.EnumNames;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.ValueParsers;
+import io.weir.config.parse.ValueType;
+import io.weir.config.parse.ValueTypes;
 import io.weir.policy.transform.Transform.Soap;
 import io.weir.policy.transform.Transform.SoapSide;
 import io.weir.policy.transform.Transform.SoapVersion;
@@ -17,9 +18,12 @@ import java.util.regex.Pattern;
 
 /** Reads {@code transform}. */
 final class TransformReader {
-    private static final String TYPE =
-            "a media type of JSON, XML, YAML, CBOR, MessagePack, NDJSON, CSV or a form, such as application/json";
-    private static final String ELEMENT = "the name of an XML element without prefix";
+    private static final ValueType<String> TYPE = ValueType.text(
+            "media type",
+            TransformReader::type,
+            "a media type of JSON, XML, YAML, CBOR, MessagePack, NDJSON, CSV or a form, such as application/json");
+    private static final ValueType<String> ELEMENT =
+            ValueType.text("element name", TransformReader::element, "the name of an XML element without prefix");
     private static final Pattern MEDIA_TYPE = Pattern.compile("[a-z0-9!#$&^_.+-]{1,100}/[a-z0-9!#$&^_.+-]{1,100}");
     private static final Pattern ELEMENTS = Pattern.compile("[\\p{L}_][\\p{L}\\p{N}._-]{0,99}");
     private static final int MIN_BODY = 1024;
@@ -28,26 +32,34 @@ final class TransformReader {
     private TransformReader() {}
 
     static Transform read(String name, MappingReader fields) {
-        Optional<Transform.Request> request =
-                fields.child("request", "a mapping with accept, to and body").map(TransformReader::request);
-        Optional<Transform.Response> response =
-                fields.child("response", "a mapping with offer, from and body").map(side -> response(side, request));
+        Optional<Transform.Request> request = fields.about("Converts and edits request bodies.")
+                .child("request", "a mapping with accept, to and body")
+                .map(TransformReader::request);
+        Optional<Transform.Response> response = fields.about("Converts and edits response bodies.")
+                .child("response", "a mapping with offer, from and body")
+                .map(side -> response(side, request));
         Transform transform = new Transform(
                 name,
                 request,
                 response,
                 SoapReader.read(fields),
-                fields.child("xml", "a mapping such as { root: order }")
+                fields.about("How XML is mapped to JSON.")
+                        .child("xml", "a mapping such as { root: order }")
                         .map(TransformReader::xml)
                         .orElse(Transform.Xml.DEFAULT),
-                fields.child("form", "a mapping such as { types: inferred }")
+                fields.about("How forms are mapped to JSON.")
+                        .child("form", "a mapping such as { types: inferred }")
                         .map(TransformReader::form)
                         .orElse(Types.TEXT),
-                fields.child("csv", "a mapping such as { delimiter: \";\" }")
+                fields.about("How CSV is mapped to JSON.")
+                        .child("csv", "a mapping such as { delimiter: \";\" }")
                         .map(TransformReader::csv)
                         .orElse(Transform.Csv.DEFAULT),
-                (int) fields.size("max-body", Transform.BODY_BYTES, MIN_BODY, MAX_BODY),
-                fields.integer("max-depth", Transform.DEPTH, 1, 200));
+                (int) fields.about("The largest body that is converted, which is held in memory."
+                                + " Where bodies are streamed, it applies to each item.")
+                        .size("max-body", Transform.BODY_BYTES, MIN_BODY, MAX_BODY),
+                fields.about("How deeply objects, arrays and elements may be nested.")
+                        .integer("max-depth", Transform.DEPTH, 1, 200));
         fields.end();
         check(fields, transform);
         return transform;
@@ -68,8 +80,12 @@ final class TransformReader {
 
     private static Transform.Request request(MappingReader fields) {
         Transform.Request request = new Transform.Request(
-                fields.words("accept", TYPE, TransformReader::type),
-                fields.value("to", TransformReader::type, TYPE).orElse(Transform.JSON),
+                fields.about(
+                                "The formats that are converted. Requests in other formats"
+                                        + " get 415, except those in the format of `to`.",
+                                "required, except with `body` alone")
+                        .words("accept", TYPE),
+                fields.about("The format of the backend.").valueOr("to", TYPE, Transform.JSON),
                 BodyStepsReader.read(fields, false));
         fields.end();
         if (request.accept().isEmpty() && (request.body().isEmpty() || fields.has("to"))) {
@@ -82,8 +98,12 @@ final class TransformReader {
         String usual = defaultFrom(request);
         fields.renamed("offer", "formats");
         Transform.Response response = new Transform.Response(
-                fields.words("formats", TYPE, TransformReader::type),
-                fields.value("from", TransformReader::type, TYPE).orElse(usual),
+                fields.about(
+                                "The formats from which clients choose with `Accept`, the preferred one first.",
+                                "required, except with `body` alone")
+                        .words("formats", TYPE),
+                fields.about("The format that the backend is asked for.", "`request.to`, or `application/json`")
+                        .valueOr("from", TYPE, usual),
                 BodyStepsReader.read(fields, true));
         fields.end();
         if (response.offer().isEmpty() && (response.body().isEmpty() || fields.has("from"))) {
@@ -111,11 +131,15 @@ final class TransformReader {
 
     private static Transform.Xml xml(MappingReader fields) {
         Transform.Xml xml = new Transform.Xml(
-                fields.value("root", TransformReader::element, ELEMENT),
+                fields.about("The root element, which is then not part of the data.")
+                        .value("root", ELEMENT),
                 types(fields, Types.INFERRED),
-                fields.words("arrays", ELEMENT, TransformReader::element),
-                fields.words("texts", ELEMENT, TransformReader::element),
-                fields.flag("hints", true));
+                fields.about("The elements that are always arrays, even if there is only one.")
+                        .words("arrays", ELEMENT),
+                fields.about("The elements that are always texts, such as postcodes.")
+                        .words("texts", ELEMENT),
+                fields.about("Writes attributes of `urn:weir:json` for what XML cannot express.")
+                        .flag("hints", true));
         fields.end();
         return xml;
     }
@@ -132,13 +156,17 @@ final class TransformReader {
 
     private static Transform.Csv csv(MappingReader fields) {
         Transform.Csv csv = new Transform.Csv(
-                fields.value(
+                fields.about("The separator of columns.")
+                        .valueOr(
                                 "delimiter",
-                                TransformReader::delimiter,
-                                "one character that is not a letter, digit or quote, e.g. \";\", or tab")
-                        .orElse(Transform.Csv.DEFAULT.delimiter()),
+                                ValueType.text(
+                                        "a character, or `tab`",
+                                        TransformReader::delimiter,
+                                        "one character that is not a letter, digit or quote, e.g. \";\", or tab"),
+                                Transform.Csv.DEFAULT.delimiter()),
                 types(fields, Types.TEXT),
-                !fields.flag("escape-formulas", true));
+                !fields.about("Writes `'` before texts that a spreadsheet would run as formulas.")
+                        .flag("escape-formulas", true));
         fields.end();
         return csv;
     }
@@ -156,9 +184,8 @@ final class TransformReader {
     }
 
     private static Types types(MappingReader fields, Types normal) {
-        return fields.value(
-                        "types", text -> ValueParsers.oneOf(Types.values(), EnumNames::of, text), "text or inferred")
-                .orElse(normal);
+        return fields.about("With `inferred`, texts that look like numbers and booleans become those.")
+                .valueOr("types", ValueType.oneOf(Types.values()), normal);
     }
 
     /** Reads {@code transform.soap}. */
@@ -167,32 +194,36 @@ final class TransformReader {
                 "a mapping such as { version: \"1.1\", namespace: \"urn:shop\", operation: GetPrice }";
         private static final String URI = "the URI of a namespace, such as urn:shop";
         private static final String ACTION = "a URI without quotes, or nothing";
-        private static final String ELEMENT = "the name of an XML element without prefix";
 
         private SoapReader() {}
 
         static Optional<Soap> read(MappingReader parent) {
-            return parent.child("soap", EXPECTED).map(SoapReader::soap);
+            return parent.about("Translates between JSON and SOAP. It takes the place of `request` and `response`.")
+                    .child("soap", EXPECTED)
+                    .map(SoapReader::soap);
         }
 
         private static Soap soap(MappingReader fields) {
-            String operation = fields.required("operation", TransformReader::element, ELEMENT, "operation");
+            String operation =
+                    fields.about("The element in the body of requests.").required("operation", ELEMENT, "operation");
             Soap soap = new Soap(
-                    fields.value(
+                    fields.about("The version of SOAP.")
+                            .valueOr(
                                     "version",
-                                    text -> ValueParsers.oneOf(SoapVersion.values(), SoapVersion::spelling, text),
-                                    "\"1.1\" or \"1.2\"")
-                            .orElse(SoapVersion.V1_1),
-                    fields.value(
-                                    "side",
-                                    text -> ValueParsers.oneOf(SoapSide.values(), EnumNames::of, text),
-                                    "backend or client")
-                            .orElse(SoapSide.BACKEND),
-                    fields.required("namespace", SoapReader::uri, URI, "urn:x"),
+                                    ValueType.oneOf(SoapVersion.values(), SoapVersion::spelling)
+                                            .expecting("\"1.1\" or \"1.2\""),
+                                    SoapVersion.V1_1),
+                    fields.about("The side that uses SOAP. The other one uses JSON.")
+                            .valueOr("side", ValueType.oneOf(SoapSide.values()), SoapSide.BACKEND),
+                    fields.about("The namespace of the operation.")
+                            .required("namespace", ValueType.text("URI", SoapReader::uri, URI), "urn:x"),
                     operation,
-                    fields.value("answer", TransformReader::element, ELEMENT).orElse(defaultResponseElement(operation)),
-                    fields.value("action", SoapReader::action, ACTION).orElse(""),
-                    fields.flag("qualified", true),
+                    fields.about("The element in the body of responses.", "the operation, followed by `Response`")
+                            .valueOr("answer", ELEMENT, defaultResponseElement(operation)),
+                    fields.about("Sent as `SOAPAction`, or as the `action` of the media type.")
+                            .valueOr("action", ValueType.text("URI", SoapReader::action, ACTION), ""),
+                    fields.about("Whether inner elements are in the namespace (`elementFormDefault`).")
+                            .flag("qualified", true),
                     header(fields));
             fields.end();
             if (soap.side() == SoapSide.CLIENT && !soap.header().isEmpty()) {
@@ -207,16 +238,21 @@ final class TransformReader {
 
         private static Map<String, String> header(MappingReader fields) {
             Map<String, String> header = new LinkedHashMap<>();
-            fields.pairs("header", "a mapping of elements to texts", (key, value, place) -> {
-                boolean good = TransformReader.element(key).isPresent()
-                        && ValueParsers.nonEmptyHeaderValue(value).isPresent();
-                if (good) {
-                    header.put(key, value);
-                } else {
-                    fields.mistakes()
-                            .add(place, "is not an element with a text", ELEMENT + ", and " + ValueParsers.VALUE);
-                }
-            });
+            fields.about("The elements of the SOAP header for backends, with"
+                            + " their texts. Do not put secrets here.")
+                    .typedPairs("header", "a mapping of elements to texts", ValueTypes.ASCII, (key, value, place) -> {
+                        boolean good = TransformReader.element(key).isPresent()
+                                && ValueParsers.nonEmptyHeaderValue(value).isPresent();
+                        if (good) {
+                            header.put(key, value);
+                        } else {
+                            fields.mistakes()
+                                    .add(
+                                            place,
+                                            "is not an element with a text",
+                                            ELEMENT.expected() + ", and " + ValueParsers.VALUE);
+                        }
+                    });
             return header;
         }
 

@@ -192,7 +192,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      * @param file persists this node's sessions across restarts; need not exist
      */
     static ClusterSessions start(ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, Path file) {
-        return start(system, calls, idleMillis, file, KeyCapacity.ofHeap());
+        return start(system, calls, idleMillis, file, KeyCapacity.ofHeap(3));
     }
 
     static ClusterSessions start(

@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.LogThrottle;
 import io.weir.protocol.cluster.SessionMessage.Session;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,12 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The copies of assignments, in the caches of the nodes and in their files from before a restart. Each core node gets a copy of
  * each assignment, also of those from before its start. Thread-safe, never blocks.
  */
 final class SessionCopies {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionCopies.class);
     /** Longer than a request waits: an owner keeps its proposal, so that later requests get the same endpoint. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
@@ -58,6 +62,7 @@ final class SessionCopies {
 
     private final NodeCalls calls;
     private final SessionCache cache;
+    private final LogThrottle fullLog = new LogThrottle();
     private final SessionFile file;
     /** The ids of the core nodes that have got this node's copies, or are getting them. */
     private final Set<String> supplied = ConcurrentHashMap.newKeySet();
@@ -141,6 +146,9 @@ final class SessionCopies {
         boolean admitted = cache.capacity().hasRoom() || local(key) != null;
         if (!admitted) {
             cache.capacity().countRefusal();
+            if (fullLog.tryAcquire()) {
+                LOG.warn("Low on memory: learned sessions fill their part of the heap, so new ones are not sticky");
+            }
         }
         return admitted;
     }

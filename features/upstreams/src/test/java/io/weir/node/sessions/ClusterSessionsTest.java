@@ -247,7 +247,7 @@ class ClusterSessionsTest {
             AtomicReference<Address> seed =
                     new AtomicReference<>(before.system(0).address());
             ActorSystem<Void> system = before.startEdge(() -> List.of(seed.get()));
-            SessionCache stored = new SessionCache(KeyCapacity.ofHeap(), () -> {});
+            SessionCache stored = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
             stored.put(new SessionKey("u", "stored"), "s:1", TimeUnit.HOURS.toNanos(1), 0);
             SessionFile.open(directory.resolve("edge")).save(stored, 0, System.currentTimeMillis());
             ClusterSessions edge = ClusterSessions.start(
@@ -389,7 +389,7 @@ class ClusterSessionsTest {
     void findsTheNewestCopyInTheFileOfAnyCoreNodeAfterARestartOfAll(@TempDir Path directory) {
         // Each node has missed a third of the moves.
         for (int node = 0; node < 3; node++) {
-            SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
+            SessionCache cache = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
             for (int i = 0; i < SESSIONS; i++) {
                 boolean current = i % 3 != node;
                 cache.put(
@@ -437,7 +437,7 @@ class ClusterSessionsTest {
     void aSessionThatWasIdleForTooLongIsForgottenAndADamagedFileIsSetAside(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("sessions");
         SessionKey key = new SessionKey("u", "k");
-        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
+        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
         cache.put(key, "a:1", TimeUnit.SECONDS.toNanos(60), 0);
         SessionFile.open(file).save(cache, TimeUnit.SECONDS.toNanos(20), 100_000);
         assertThat(SessionFile.open(file).find(key, 139_000)).isEqualTo(new SessionCopies.Copy("a:1", 59_000));

@@ -83,7 +83,7 @@ class SessionCopiesTest {
     void aCopyIsSentOnceAndReplacesOnlyAGuess() {
         SessionCopies sender = cached(a, "x:1", 0);
         SessionCopies moved = cached(b, "moved:1", 10);
-        SessionCache guessing = new SessionCache(KeyCapacity.ofHeap(), () -> {});
+        SessionCache guessing = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
         guessing.guess(KEY, "guess:1", TimeUnit.HOURS.toNanos(1), System.nanoTime());
         new SessionCopies(c, guessing, SessionFile.open(folder.resolve("none")));
         empty(a.join("edge"));
@@ -119,7 +119,7 @@ class SessionCopiesTest {
 
     @Test
     void aGuessIsNoCopyAndHoldsOnlyWhileTheNodeIsIsolated() {
-        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
+        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
         SessionCopies isolated = new SessionCopies(a, cache, SessionFile.open(folder.resolve("none")));
         restored(b, "real:1", 10);
         empty(c);
@@ -145,7 +145,7 @@ class SessionCopiesTest {
 
     private SessionCopies empty(LocalCalls node) {
         return new SessionCopies(
-                node, new SessionCache(KeyCapacity.ofHeap(), () -> {}), SessionFile.open(folder.resolve("none")));
+                node, new SessionCache(KeyCapacity.ofHeap(3), () -> {}), SessionFile.open(folder.resolve("none")));
     }
 
     private SessionCopies cached(LocalCalls node, String endpoint, int minutesAgo) {
@@ -155,11 +155,11 @@ class SessionCopiesTest {
     private SessionCopies restored(LocalCalls node, String endpoint, int minutesAgo) {
         Path file = folder.resolve(node.self());
         SessionFile.open(file).save(cacheWith(endpoint, minutesAgo), System.nanoTime(), System.currentTimeMillis());
-        return new SessionCopies(node, new SessionCache(KeyCapacity.ofHeap(), () -> {}), SessionFile.open(file));
+        return new SessionCopies(node, new SessionCache(KeyCapacity.ofHeap(3), () -> {}), SessionFile.open(file));
     }
 
     private static SessionCache cacheWith(String endpoint, int minutesAgo) {
-        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(), () -> {});
+        SessionCache cache = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
         cache.put(KEY, endpoint, TimeUnit.HOURS.toNanos(1), System.nanoTime() - TimeUnit.MINUTES.toNanos(minutesAgo));
         return cache;
     }

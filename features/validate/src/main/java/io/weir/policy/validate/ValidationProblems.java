@@ -2,7 +2,7 @@ package io.weir.policy.validate;
 
 import io.weir.protocol.http.Problem;
 
-/** Validation problems, each listed in {@code docs/errors.md}. */
+/** Validation problems, each listed in {@code docs/reference/errors.md}. */
 final class ValidationProblems {
     static final Problem NO_BODY = Problem.of(400, "body-missing", "A request body is required");
     static final Problem BAD_PARAMETERS = Problem.of(400, "invalid-parameters", "Invalid parameters");

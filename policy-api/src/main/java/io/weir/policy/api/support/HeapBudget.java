@@ -40,6 +40,9 @@ public final class HeapBudget {
     }
 
     public void release(long bytes) {
-        taken.addAndGet(-bytes);
+        // Most requests have reserved nothing, and must not write to a counter that all event loops share.
+        if (bytes != 0) {
+            taken.addAndGet(-bytes);
+        }
     }
 }

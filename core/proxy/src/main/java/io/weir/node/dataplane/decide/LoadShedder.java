@@ -11,6 +11,9 @@ import io.weir.config.model.Importance;
  * cost can come later, with its response. That rate is the measured throughput, corrected so that the lag stays near a small target: the loop
  * always has work, and little waits. It is enforced with a virtual queue (GCRA), which more important requests may fill further.
  *
+ * <p>Clients that wait for their responses always ask for more than any rate admits, although they cannot overload the loop. So from time
+ * to time a <em>trial</em> admits everything but low importance, until the lag reaches the maximum or the requests in progress keep growing.
+ *
  * <p>Times are nanoseconds. Confined to its loop.
  */
 public final class LoadShedder {
@@ -32,6 +35,11 @@ public final class LoadShedder {
     /** Shedding ends after this time without a rejection. */
     private static final long CALM = 10 * SECOND;
 
+    /** A trial that fails delays requests, so the time between trials doubles. */
+    private static final long FIRST_TRIAL = 5 * SECOND;
+
+    private static final long MAX_BETWEEN_TRIALS = 40 * SECOND;
+
     private static final long LOW_QUEUE = 250 * MILLI;
     private static final long NORMAL_QUEUE = 2 * LOW_QUEUE;
     private static final long CRITICAL_QUEUE = 3 * LOW_QUEUE;
@@ -50,12 +58,17 @@ public final class LoadShedder {
     private long debt;
 
     private int arrivalsInTurn;
+    private long arrivalsInWindow;
     private long windowStart;
-    private long servedInWindow;
+    private long served;
+    private long servedBeforeWindow;
     private long maxLagInWindow;
     private long starvedInWindow;
     /** Requests a second. Without shedding, those of the last window. */
     private double capacity;
+
+    /** Arrivals a second in the last window, as far as the loop was alert. */
+    private double demand;
 
     private int growths;
 
@@ -63,6 +76,14 @@ public final class LoadShedder {
     private long requestQueueEnd;
     private long handshakeQueueEnd;
     private long lastRejection;
+
+    /** While shedding. Only its difference to {@link #served} has a meaning, as the change of the requests in progress. */
+    private long admitted;
+
+    private long nextTrial;
+    private long betweenTrials;
+    private boolean onTrial;
+    private double demandBeforeTrial;
 
     /**
      * @param maxLag 0: never sheds
@@ -97,13 +118,14 @@ public final class LoadShedder {
 
     /** An admitted request has got its response. */
     public void onServed() {
-        servedInWindow++;
+        served++;
     }
 
     public void onTick(long now, long lag) {
         debt = lag < TARGET_LAG ? Math.max(0, debt - (now - lastTick)) : Math.min(debt + debtOf(lag), 3 * maxLag);
         lastTick = now;
         lastLag = lag;
+        arrivalsInWindow += arrivalsInTurn;
         arrivalsInTurn = 0;
         maxLagInWindow = Math.max(maxLagInWindow, lag);
         if (now - windowStart >= SECOND) {
@@ -125,9 +147,10 @@ public final class LoadShedder {
     }
 
     private void endWindow(long now) {
-        if (servedInWindow >= MIN_SERVED_TO_WARM_UP || maxLagInWindow >= TARGET_LAG) {
+        if (served - servedBeforeWindow >= MIN_SERVED_TO_WARM_UP || maxLagInWindow >= TARGET_LAG) {
             warmUp = Math.max(0, warmUp - Math.max(0, now - windowStart - starvedInWindow));
         }
+        demand = (double) arrivalsInWindow * SECOND / (now - windowStart);
         double throughput = throughput(now);
         if (!shedding) {
             capacity = throughput;
@@ -142,13 +165,14 @@ public final class LoadShedder {
             growths = 0;
         }
         windowStart = now;
-        servedInWindow = 0;
+        servedBeforeWindow = served;
+        arrivalsInWindow = 0;
         maxLagInWindow = 0;
         starvedInWindow = 0;
     }
 
     private double throughput(long now) {
-        return (double) servedInWindow * SECOND / Math.max(SECOND, now - windowStart);
+        return (double) (served - servedBeforeWindow) * SECOND / Math.max(SECOND, now - windowStart);
     }
 
     /** The end of a virtual queue after one more admission. */
@@ -168,12 +192,39 @@ public final class LoadShedder {
         long room = importance == Importance.CRITICAL
                 ? CRITICAL_QUEUE
                 : importance == Importance.LOW ? LOW_QUEUE : NORMAL_QUEUE;
-        if (requestQueueEnd - now >= room) {
+        if (requestQueueEnd - now < room) {
+            requestQueueEnd = extended(requestQueueEnd, now, lag);
+        } else if (importance == Importance.LOW || !admitsOnTrial(now, lag)) {
             lastRejection = now;
             return false;
         }
-        requestQueueEnd = extended(requestQueueEnd, now, lag);
+        admitted++;
         return true;
+    }
+
+    private boolean admitsOnTrial(long now, long lag) {
+        if (now - nextTrial < 0) {
+            return false;
+        }
+        if (!onTrial) {
+            onTrial = true;
+            admitted = served;
+            demandBeforeTrial = demand;
+        }
+        // The estimate of the capacity may be far too low. Clients that ask again at once do so many times within the
+        // target lag.
+        double trialRoom = Math.max(capacity * maxLag, demandBeforeTrial * TARGET_LAG) / SECOND;
+        if (Math.max(lag, lastLag) < maxLag && admitted - served < trialRoom) {
+            return true;
+        }
+        scheduleTrial(now, Math.min(2 * betweenTrials, MAX_BETWEEN_TRIALS));
+        return false;
+    }
+
+    private void scheduleTrial(long now, long delay) {
+        onTrial = false;
+        betweenTrials = delay;
+        nextTrial = now + delay;
     }
 
     /**
@@ -184,19 +235,21 @@ public final class LoadShedder {
         if (!sheds(now, lag)) {
             return true;
         }
-        if (handshakeQueueEnd - now >= LOW_QUEUE) {
+        if (handshakeQueueEnd - now < LOW_QUEUE) {
+            handshakeQueueEnd = extended(handshakeQueueEnd, now, lag);
+        } else if (!admitsOnTrial(now, lag)) {
             lastRejection = now;
             return false;
         }
-        handshakeQueueEnd = extended(handshakeQueueEnd, now, lag);
         return true;
     }
 
     private boolean sheds(long now, long lag) {
+        arrivalsInTurn++;
         if (shedding) {
             return true;
         }
-        if (++arrivalsInTurn < MIN_ARRIVALS_IN_TURN
+        if (arrivalsInTurn < MIN_ARRIVALS_IN_TURN
                 || Math.max(lag, lastLag) < Math.max(maxLag, warmUp)
                 || debt + debtOf(Math.max(0, lag)) < maxLag * 5 / 2) {
             return false;
@@ -205,6 +258,7 @@ public final class LoadShedder {
         requestQueueEnd = now + LOW_QUEUE;
         handshakeQueueEnd = now + LOW_QUEUE;
         lastRejection = now;
+        scheduleTrial(now, FIRST_TRIAL);
         shedding = true;
         return true;
     }

@@ -10,7 +10,7 @@ import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The problems returned by the data plane; each has a row in {@code docs/errors.md}. */
+/** The problems returned by the data plane; each has a row in {@code docs/reference/errors.md}. */
 final class DataPlaneProblems {
     static final Problem NO_ROUTE = Problem.of(404, "no-route", "No route matches the request");
 

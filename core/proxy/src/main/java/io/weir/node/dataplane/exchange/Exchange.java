@@ -45,11 +45,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of one request and its response ({@code docs/architecture.md}). Reads the head, routes, runs
+ * The state machine of one request and its response ({@code docs/dev/architecture.md}). Reads the head, routes, runs
  * filters and sends local responses; {@link Forwarder} handles the upstream, and filters see an {@link ExchangeContext}. Reused; confined to its loop.
  */
 public final class Exchange {
-    /** See docs/errors.md. */
+    /** See docs/reference/errors.md. */
     public static final Problem TOO_MANY_CONNECTIONS = DataPlaneProblems.TOO_MANY_CONNECTIONS;
 
     /** For HTTP/1.1 requests on an HTTP/2-only listener. */

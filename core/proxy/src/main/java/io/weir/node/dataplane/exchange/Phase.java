@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-/** The phases of an exchange ({@code docs/architecture.md}), and the changes between them. */
+/** The phases of an exchange ({@code docs/dev/architecture.md}), and the changes between them. */
 enum Phase {
     READ_HEAD,
     DECIDE,

@@ -42,6 +42,13 @@ class LoadShedderTest {
         double criticalShare;
         double lowShare;
 
+        /** A fixed number of clients send the requests, each one at a time. */
+        boolean closed;
+
+        int readyClients;
+        boolean pauses;
+        long nextPause = Long.MIN_VALUE;
+
         Loop(long maxLag) {
             this(maxLag, 0);
         }
@@ -60,12 +67,21 @@ class LoadShedderTest {
             rejected = 0;
             long start = now;
             while (now < start + seconds * SECOND) {
+                if (pauses && now >= nextPause) {
+                    now += 100 * MILLI;
+                    nextPause = now + SECOND / 2;
+                }
                 long turn = now;
                 boolean requestsFirst = random.nextBoolean();
                 if (!requestsFirst) {
                     respond(turn);
                 }
-                for (; arrival <= turn; arrival += (long) (random.nextExponential() * SECOND / load / CAPACITY)) {
+                if (closed) {
+                    readClients();
+                }
+                for (;
+                        !closed && arrival <= turn;
+                        arrival += (long) (random.nextExponential() * SECOND / load / CAPACITY)) {
                     read();
                 }
                 respond(turn);
@@ -76,6 +92,14 @@ class LoadShedderTest {
                 now = Math.max(now, turn + MILLI / 10);
             }
             return (served[0] + served[1] + served[2]) * (double) COST / (now - start);
+        }
+
+        private void readClients() {
+            arrival = now;
+            for (int left = readyClients; left > 0; left--) {
+                readyClients--;
+                read();
+            }
         }
 
         private void read() {
@@ -99,6 +123,7 @@ class LoadShedderTest {
         private void reject() {
             now += REJECTION_COST;
             rejected++;
+            readyClients++;
         }
 
         private void respond(long turn) {
@@ -106,6 +131,7 @@ class LoadShedderTest {
                 Response response = responses.remove();
                 now += COST - earlyCost;
                 shedder.onServed();
+                readyClients++;
                 served[response.importance.ordinal()] += now - response.sentAt < 2 * SECOND ? 1 : 0;
             }
         }
@@ -186,6 +212,42 @@ class LoadShedderTest {
             }
         }
         assertThat(shedder.isShedding()).isEqualTo(sheds);
+    }
+
+    /** Each asks again as soon as it has a response or a rejection. A turn with all of them takes 160 to 400 ms, which is not too long. */
+    @ParameterizedTest
+    @CsvSource({"80, 100", "200, 100", "200, 20"})
+    void stopsRejectingClientsThatWaitForTheirResponses(int clients, int earlyPercent) {
+        Loop loop = new Loop();
+        loop.earlyCost = COST * earlyPercent / 100;
+        loop.run(3, 10);
+        assertThat(loop.shedder.isShedding()).isTrue();
+
+        loop.closed = true;
+        loop.readyClients = clients - loop.responses.size();
+        loop.run(0, 45);
+        assertThat(loop.run(0, 15)).isGreaterThan(0.9);
+        assertThat(loop.rejected).isZero();
+        assertThat(loop.shedder.isShedding()).isFalse();
+    }
+
+    /** A short pause in each second keeps the estimate from growing. */
+    @Test
+    void stopsRejectingThemAlsoIfItsCapacityWasMeasuredDuringStalls() {
+        Loop loop = new Loop();
+        for (int stall = 0; stall < 3; stall++) {
+            loop.now += SECOND;
+            loop.shedder.onTick(loop.now, SECOND);
+        }
+        loop.closed = true;
+        loop.readyClients = 150;
+        loop.pauses = true;
+        loop.run(0, 3);
+        assertThat(loop.rejected).isPositive();
+
+        loop.run(0, 7);
+        loop.run(0, 15);
+        assertThat(loop.rejected).isZero();
     }
 
     @Test

@@ -18,7 +18,7 @@ final class ReasonPhrasesTest {
     @Test
     void everyStatusThatErrorsAreDocumentedWithHasAPhrase() throws IOException {
         Set<Integer> statuses = new TreeSet<>();
-        Matcher row = STATUSES.matcher(Files.readString(Repository.path("docs/errors.md")));
+        Matcher row = STATUSES.matcher(Files.readString(Repository.path("docs/reference/errors.md")));
         while (row.find()) {
             for (String status : row.group(1).split(",", -1)) {
                 statuses.add(Integer.parseInt(status.strip()));

@@ -20,8 +20,9 @@ public final class KeyCapacity {
         this.maxBytes = maxBytes;
     }
 
-    public static KeyCapacity ofHeap() {
-        return new KeyCapacity(Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 3));
+    /** @param part such as 3 for a third */
+    public static KeyCapacity ofHeap(int part) {
+        return new KeyCapacity(Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / part));
     }
 
     public boolean hasRoom() {

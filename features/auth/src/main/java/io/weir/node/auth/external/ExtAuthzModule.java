@@ -18,6 +18,9 @@ public final class ExtAuthzModule implements PolicyModule {
                         "a mapping such as { upstream: opa }",
                         ExtAuthzReader::read,
                         Rule.GUARDS)
+                .about("Lets a gRPC server decide about each request.")
+                .about("Lets a gRPC server decide about each request.")
+                .about("Lets a gRPC server decide about each request.")
                 .checkRoutes(ExtAuthzModule::check)
                 .uses((policy, uses) -> {
                     uses.at(Stage.AUTHORIZE).vouchesForUnknownHeaders();

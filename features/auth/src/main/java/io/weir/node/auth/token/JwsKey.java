@@ -55,7 +55,7 @@ final class JwsKey {
     static @Nullable JwsKey of(PublicKey key, String kid, @Nullable String only) {
         if (key instanceof RSAPublicKey rsa) {
             boolean strong = rsa.getModulus().bitLength() >= MIN_RSA_BITS;
-            return strong ? of(kid, allowed(RSA, only), key, new RSASSAVerifier(rsa)) : null;
+            return strong ? of(kid, allowed(RSA, only), key, verifier(rsa)) : null;
         }
         if (key instanceof ECPublicKey ec) {
             Curve curve = Curve.forECParameterSpec(ec.getParams());
@@ -71,6 +71,13 @@ final class JwsKey {
                     : new JwsKey(kid, names, key.getEncoded(), token -> verifyEd25519(ed, token), false);
         }
         return null;
+    }
+
+    private static JWSVerifier verifier(RSAPublicKey key) {
+        SignatureProvider.PreparedKey prepared = SignatureProvider.prepare(key);
+        RSASSAVerifier verifier = new RSASSAVerifier((RSAPublicKey) prepared.key());
+        prepared.provider().ifPresent(verifier.getJCAContext()::setProvider);
+        return verifier;
     }
 
     private static JWSVerifier verifier(ECPublicKey key) {

@@ -30,6 +30,8 @@ final class OwnIssuerKeys implements IssuerKeys {
     OwnIssuerKeys(OwnIssuer issuer, TokenClock clock) {
         this.issuer = issuer;
         this.clock = clock;
+        // Event loops convert the keys.
+        SignatureProvider.load();
         search = new AtomicReference<>(
                 new Search(clock.nanos() - SEARCH_PAUSE_NANOS, CompletableFuture.completedFuture(null)));
     }

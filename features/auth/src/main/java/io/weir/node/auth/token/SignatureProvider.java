@@ -6,14 +6,22 @@ import java.security.Provider;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Verifies ECDSA with Amazon Corretto Crypto Provider where its native library loads: the JDK takes over ten times as long. It is loaded with the first such key and is not registered, so nothing else uses it. */
+/**
+ * Verifies ECDSA and RSA with Amazon Corretto Crypto Provider where its native library loads. The JDK takes over ten times as long for
+ * ECDSA, and is slow for RSA until that code is compiled. The library is loaded with the first such key and is not registered, so nothing
+ * else uses it.
+ */
 public final class SignatureProvider {
     /** Anyone can send signatures to verify, so they get half of the processors at most. */
     public static final int MAX_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+    /** The native library rejects RSA keys with a longer exponent. */
+    private static final int MAX_EXPONENT_BITS = 33;
 
     private static final Logger LOG = LoggerFactory.getLogger(SignatureProvider.class);
 
@@ -32,27 +40,34 @@ public final class SignatureProvider {
         }
     }
 
-    /** May load the library; never call on an event loop. */
+    /** Takes up to a second the first time; never call on an event loop. */
+    static boolean load() {
+        return Native.PROVIDER.isPresent();
+    }
+
+    /** On an event loop, only after {@link #load}. */
     public static PreparedKey prepare(PublicKey key) {
-        if (key instanceof ECPublicKey && Native.PROVIDER.isPresent()) {
+        boolean supported = key instanceof ECPublicKey
+                || key instanceof RSAPublicKey rsa && rsa.getPublicExponent().bitLength() <= MAX_EXPONENT_BITS;
+        if (supported && load()) {
             try {
                 return new PreparedKey(
-                        (PublicKey) KeyFactory.getInstance("EC", Native.PROVIDER.get())
+                        (PublicKey) KeyFactory.getInstance(key.getAlgorithm(), Native.PROVIDER.get())
                                 .translateKey(key),
                         Native.PROVIDER);
             } catch (GeneralSecurityException | RuntimeException e) {
-                LOG.debug("an EC key is left to the JDK", e);
+                LOG.debug("a key is left to the JDK", e);
             }
         }
         return new PreparedKey(key, Optional.empty());
     }
 
     private static final class Native {
-        static final Optional<Provider> PROVIDER = load();
+        static final Optional<Provider> PROVIDER = find();
 
         private Native() {}
 
-        private static Optional<Provider> load() {
+        private static Optional<Provider> find() {
             Throwable failure;
             try {
                 Class<?> type = Class.forName("com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider");
@@ -64,7 +79,7 @@ public final class SignatureProvider {
             } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
                 failure = e;
             }
-            LOG.info("ECDSA signatures are verified by the JDK, which is slower: {}", failure.toString());
+            LOG.info("Signatures are verified by the JDK, which is slower: {}", failure.toString());
             return Optional.empty();
         }
     }

@@ -33,6 +33,7 @@ final class CopyWriter {
 
     private final Map<String, Witness> witnesses = new TreeMap<>();
     private final List<HeldGrant> held = new ArrayList<>();
+    private CopyWindow window = new CopyWindow();
     private Set<String> members = Set.of();
     private Set<String> neighbours = Set.of();
     private long version;
@@ -66,6 +67,10 @@ final class CopyWriter {
         long confirmed;
         long sent;
         long sentNanos;
+        long transferNanos;
+
+        /** What counts against the {@link CopyWindow}. */
+        long unconfirmedBytes;
     }
 
     CopyWriter(int partition, long incarnation) {
@@ -90,6 +95,10 @@ final class CopyWriter {
             suspended = suspend;
             startOver();
         }
+    }
+
+    void shareWindow(CopyWindow ofNode) {
+        window = ofNode;
     }
 
     /** Members in the owner's zone, which can fail with it, become witnesses last. */
@@ -169,6 +178,8 @@ final class CopyWriter {
         if (witness == null || stored <= witness.confirmed) {
             return;
         }
+        window.confirmed(member, witness.unconfirmedBytes);
+        witness.unconfirmedBytes = 0;
         witness.confirmed = stored;
         witness.changes.values().removeIf(change -> change <= stored);
         if (witness.counts && stored >= wholeVersion) {
@@ -190,7 +201,8 @@ final class CopyWriter {
             boolean whole = witness.confirmed < wholeVersion;
             long resend = isHolding() && !whole ? RESEND_NANOS : 5 * RESEND_NANOS;
             if (witness.confirmed == version
-                    || witness.confirmed < witness.sent && nowNanos - witness.sentNanos < resend) {
+                    || witness.confirmed < witness.sent && nowNanos - witness.sentNanos < resend + witness.transferNanos
+                    || !window.hasRoom(entry.getKey(), isHolding(), nowNanos)) {
                 continue;
             }
             Optional<HandoverState> state = suspended
@@ -203,8 +215,12 @@ final class CopyWriter {
                 out.addAll(copies(source, nowNanos));
                 break;
             }
+            long bytes = state.map(HandoverState::bytes).orElse(0L);
+            window.sent(entry.getKey(), bytes, nowNanos);
+            witness.unconfirmedBytes += bytes;
             witness.sent = version;
             witness.sentNanos = nowNanos;
+            witness.transferNanos = whole && state.isPresent() ? state.get().transferNanos() : 0;
             Copy copy = new Copy(version, List.copyOf(witnesses.keySet()), state);
             out.add(new Addressed(entry.getKey(), new CopyMessage.Store(partition, incarnation, whole, copy)));
         }

@@ -20,6 +20,9 @@ public record HandoverState(
     /** Keeps a message below the frame size of the transport. */
     static final long MAX_BYTES = 150_000;
 
+    /** Three seconds for the largest state. */
+    private static final long TRANSFER_NANOS_PER_BYTE = 20_000;
+
     /** Long enough for any share to have filled. */
     public static final long LONG = SilenceTimeline.LONG_AGO;
 
@@ -47,11 +50,24 @@ public record HandoverState(
     }
 
     public boolean fitsInMessage() {
+        return bytes() <= MAX_BYTES;
+    }
+
+    /**
+     * How much longer than a small one this state may be under way. After a crash, the states of all partitions are sent at once, and
+     * repeating them early would fill the heap.
+     */
+    long transferNanos() {
+        return bytes() * TRANSFER_NANOS_PER_BYTE;
+    }
+
+    /** The approximate wire size. */
+    long bytes() {
         long size = bytes(timeline) + bytes(slowTimeline);
         for (Carried bucket : buckets) {
             size += bytes(bucket.key(), bucket.leases().size());
         }
-        return size <= MAX_BYTES;
+        return size;
     }
 
     /** The approximate wire size of a bucket. */

@@ -63,12 +63,12 @@ public final class LimitCellTable {
         return cell;
     }
 
-    /** Control side only. Closes and removes matching cells; returns their number. */
-    int sweep(Predicate<LimitCell> idle) {
+    /** Control side only. Closes and removes matching cells. */
+    void sweep(Predicate<LimitCell> idle, Consumer<LimitCell> removed) {
         int[] closed = {0};
         forEach(cell -> closed[0] += idle.test(cell) ? 1 : 0);
         if (closed[0] == 0) {
-            return 0;
+            return;
         }
         int length = MIN_SIZE;
         while (length < 4 * (size - closed[0])) {
@@ -80,10 +80,10 @@ public final class LimitCellTable {
             LimitCell cell = before.get(i);
             if (cell != null && idle.test(cell)) {
                 cell.close();
+                removed.accept(cell);
             }
         }
         size -= closed[0];
-        return closed[0];
     }
 
     boolean isEmpty() {

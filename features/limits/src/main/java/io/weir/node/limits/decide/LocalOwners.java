@@ -29,6 +29,7 @@ final class LocalOwners {
     private final BiConsumer<String, MemberMessage> network;
     private final CreditReports reports;
     private final KeyCapacity slowCapacity;
+    private final CopyWindow copyWindow = new CopyWindow();
     private final Listener listener;
     private final @Nullable Owner[] owners = new Owner[BucketKey.PARTITIONS];
     /** Those that wait for something: reports, a majority, or a witness. */
@@ -98,7 +99,7 @@ final class LocalOwners {
         release(state.partition(), Long.MAX_VALUE, nowNanos);
         Owner owner = new Owner(state, sinceNanos);
         state.setNeighbours(neighbours);
-        state.setSlowCapacity(slowCapacity);
+        state.share(slowCapacity, copyWindow);
         owners[state.partition()] = owner;
         count++;
         update(owner, nowNanos);

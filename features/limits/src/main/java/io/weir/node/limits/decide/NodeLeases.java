@@ -37,6 +37,9 @@ public final class NodeLeases {
     /** At this size, idle keys must be evicted before new ones are added. */
     private static final int MAX_CELLS = 200_000;
 
+    /** The same for the bytes of their keys, whose length clients choose. */
+    static final long MAX_KEY_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
     /** A key is evicted after this long without a request. */
     private static final long IDLE_NANOS = 3_000_000_000L;
 
@@ -74,6 +77,7 @@ public final class NodeLeases {
     private final NodeCounts counts = new NodeCounts();
     private List<LeaseMessage> outbox = new ArrayList<>();
     private int cells;
+    private long keyBytes;
     /** Whether a request has gone without a reply since the last {@link #watch}. */
     private boolean unanswered;
     /** A node that has never seen another member is not isolated from anything, and has no share. */
@@ -110,10 +114,11 @@ public final class NodeLeases {
     /** Gets or creates a key's cell; null if at capacity. Takes ownership of {@code bytes}. */
     public @Nullable LimitCell cell(LimitCellTable table, byte[] bytes, long nowNanos) {
         LimitCell known = table.find(bytes, 0, bytes.length);
-        if (known != null || cells >= MAX_CELLS) {
+        if (known != null || cells >= MAX_CELLS || keyBytes >= MAX_KEY_BYTES) {
             return known;
         }
         cells++;
+        keyBytes += bytes.length;
         filled.put(table.limit(), table);
         return table.add(bytes, nowNanos);
     }
@@ -442,7 +447,10 @@ public final class NodeLeases {
     /** Evicts idle cells. Call about once a second. */
     public void forgetIdle(long nowNanos) {
         for (LimitCellTable table : filled.values()) {
-            cells -= table.sweep(cell -> isIdle(cell, nowNanos));
+            table.sweep(cell -> isIdle(cell, nowNanos), cell -> {
+                cells--;
+                keyBytes -= cell.key.bytes().length;
+            });
         }
         filled.values().removeIf(LimitCellTable::isEmpty);
     }

@@ -506,12 +506,15 @@ public final class OwnerState {
         return known;
     }
 
+    /** For each bucket that a node owns, it keeps about two copies for other owners. */
     private static long heapBytes(BucketKey key) {
-        return BUCKET_BYTES + key.bytes().length;
+        return BUCKET_BYTES + 3L * key.bytes().length;
     }
 
-    void setSlowCapacity(KeyCapacity ofNode) {
-        slowCapacity = ofNode;
+    /** Sets the bounds that all owners on a node share. */
+    void share(KeyCapacity capacity, CopyWindow window) {
+        slowCapacity = capacity;
+        copies.shareWindow(window);
     }
 
     long slowBytes() {

@@ -30,9 +30,13 @@ public final class WitnessCopies {
 
         long version;
 
+        /** Until then, the last reply to a successor may be under way. */
+        long fetchedUntilNanos;
+
         Replica(long incarnation, Copy copy, long nowNanos) {
             this.incarnation = incarnation;
             this.witnesses = copy.witnesses();
+            this.fetchedUntilNanos = nowNanos;
             this.timeline = copy.state()
                     .map(state -> SilenceTimeline.of(state.slowTimeline(), nowNanos))
                     .orElse(null);
@@ -89,11 +93,15 @@ public final class WitnessCopies {
                     copy.state().map(HandoverState::buckets).orElse(List.of())) {
                 replica.buckets.put(bucket.key(), new OwnerBucket(bucket, nowNanos));
             }
+            // After a crash, whole copies of all partitions arrive at once. Unpacked, they might not fit into the heap.
+            if (store.whole()) {
+                replica.sweep(nowNanos);
+            }
         }
         return Optional.of(new CopyMessage.Stored(partition, store.incarnation(), replica.version));
     }
 
-    /** Returns the reply, unless the owner is outdated. */
+    /** Returns the reply, unless the owner is outdated or an earlier reply is under way. */
     public Optional<CopyMessage> fetch(CopyMessage.Fetch fetch, long nowNanos) {
         if (!acceptOwner(fetch)) {
             return Optional.empty();
@@ -101,6 +109,9 @@ public final class WitnessCopies {
         Replica replica = replicas.get(fetch.partition());
         Copy copy = Copy.NONE;
         if (replica != null && replica.incarnation == fetch.incarnation() - 1) {
+            if (nowNanos - replica.fetchedUntilNanos < 0) {
+                return Optional.empty();
+            }
             replica.forgetIdle(nowNanos);
             copy = new Copy(
                     replica.version,
@@ -113,6 +124,9 @@ public final class WitnessCopies {
                                     replica.buckets.values(),
                                     nowNanos))
                             .filter(HandoverState::fitsInMessage));
+            replica.fetchedUntilNanos =
+                    nowNanos + copy.state().map(HandoverState::transferNanos).orElse(0L);
+            replica.sweep(nowNanos);
         }
         return Optional.of(new CopyMessage.Fetched(fetch.partition(), fetch.incarnation(), copy));
     }

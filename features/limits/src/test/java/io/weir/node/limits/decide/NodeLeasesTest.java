@@ -34,6 +34,20 @@ class NodeLeasesTest {
     }
 
     @Test
+    void longKeysAreBoundedByTheirBytesUntilTheyAreIdle() {
+        LimitCellTable table = a.table(LIMIT);
+        byte[] huge = new byte[(int) NodeLeases.MAX_KEY_BYTES];
+        LimitCell known = a.cell(table, huge, 0);
+
+        assertThat(a.cell(table, KEY.bytes(), 0)).isNull();
+        assertThat(a.cell(table, huge, 0)).isNotNull().isSameAs(known);
+
+        Fixture.ping(owner, ms(4_000), a, b, c);
+        a.forgetIdle(ms(4_000));
+        assertThat(a.cell(table, KEY.bytes(), ms(4_000))).isNotNull();
+    }
+
+    @Test
     void resendsBackOff() {
         a.await(Fixture.cell(a, KEY, 0), 1);
         List<Integer> sent = new ArrayList<>();

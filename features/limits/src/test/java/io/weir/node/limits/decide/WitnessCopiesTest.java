@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -103,6 +104,60 @@ final class WitnessCopiesTest {
         witnessNanos = Fixture.ms(10_100_000);
 
         assertThat(tokensOfSuccessor(2, "b", "c")).isEqualTo(4);
+    }
+
+    @Test
+    void largeStatesAreNotRepeatedWhileTheyMayBeUnderWay() {
+        for (int i = 0; i < 100; i++) {
+            owner.ask(Fixture.ask(BucketKey.of(LIMIT, i + "x".repeat(1_000)), "a", 1, 1), 1);
+        }
+        exchange(owner, 1);
+        WitnessCopies witness = Objects.requireNonNull(witnesses.get("b"));
+        CopyMessage.Fetch fetch = new CopyMessage.Fetch(KEY.partition(), 2);
+        CopyMessage.Fetched reply =
+                (CopyMessage.Fetched) witness.fetch(fetch, 1).orElseThrow();
+
+        assertThat(witness.fetch(fetch, Fixture.ms(1_000))).isEmpty();
+        assertThat(witness.fetch(fetch, Fixture.ms(3_000))).isPresent();
+
+        CopyWriter writer = new CopyWriter(KEY.partition(), 2);
+        CopyWriter.Source source = (keys, now) -> reply.copy().state().orElseThrow();
+        writer.update(Set.of("b", "c"), "c"::equals, true);
+        assertThat(writer.copies(source, 0)).hasSize(1);
+        assertThat(writer.copies(source, Fixture.ms(1_000))).isEmpty();
+        assertThat(writer.copies(source, Fixture.ms(3_500))).hasSize(1);
+    }
+
+    @Test
+    void theOwnersOfANodeSendABoundedAmountToAWitnessThatDoesNotConfirm() {
+        for (int i = 0; i < 100; i++) {
+            owner.ask(Fixture.ask(BucketKey.of(LIMIT, i + "x".repeat(1_000)), "a", 1, 1), 1);
+        }
+        exchange(owner, 1);
+        HandoverState state = owner.carry(1).orElseThrow();
+        CopyWindow window = new CopyWindow();
+        List<CopyWriter> writers = IntStream.range(0, 100)
+                .mapToObj(partition -> new CopyWriter(partition, 1))
+                .toList();
+        writers.forEach(writer -> writer.shareWindow(window));
+        writers.forEach(writer -> writer.update(Set.of("a", "b"), "b"::equals, true));
+
+        long sent = 0;
+        for (long millis = 0; millis < 30_000; millis += 100) {
+            for (CopyWriter writer : writers) {
+                sent += state.bytes()
+                        * writer.copies((keys, now) -> state, Fixture.ms(millis))
+                                .size();
+            }
+        }
+        assertThat(sent).isBetween(CopyWindow.MAX_BYTES, 10_000_000L);
+
+        // Each confirmation makes room for the next copy.
+        for (CopyWriter writer : writers) {
+            assertThat(writer.copies((keys, now) -> state, Fixture.ms(40_000))).hasSize(1);
+            writer.stored("b", 1);
+        }
+        assertThat(writers).noneMatch(CopyWriter::isUnconfirmed);
     }
 
     private void sweep(long nowNanos) {

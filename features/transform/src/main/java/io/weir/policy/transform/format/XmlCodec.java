@@ -17,7 +17,7 @@ import javax.xml.stream.XMLStreamReader;
 import org.codehaus.stax2.XMLInputFactory2;
 import org.jspecify.annotations.Nullable;
 
-/** XML 1.0 by the convention of features/transform/docs/transform.md. */
+/** XML 1.0 by the convention of docs/reference/policies/transform.md. */
 public final class XmlCodec implements Codec {
     private final Transform.Xml form;
     private final int depth;

@@ -17,7 +17,7 @@ function crc32(text) {
   return (~sum >>> 0).toString(16).padStart(8, '0');
 }
 
-/** The key is made here, in the format of docs/consumers.md; the node only gets its hash. */
+/** The key is made here, in the format of docs/reference/consumers.md; the node only gets its hash. */
 async function newKey() {
   if (!crypto.subtle) throw new Error('Keys can only be made over HTTPS or on localhost. Use weir key new.');
   const start = `weir_${[...crypto.getRandomValues(new Uint32Array(35))].map((number) => LETTERS[number % LETTERS.length]).join('')}`;

@@ -25,8 +25,8 @@ function useLoad() {
   }, [], 2).data;
 }
 
-const pauses = (load) => (load.pauses === 0 ? 'No pause in the last minute'
-  : `${format.plural(load.pauses, 'pause')} in the last minute, up to ${format.millis(load.longestPauseMillis)}`);
+const pauses = (load) => (load.pauses === 0 ? 'No GC pause in the last minute'
+  : `${format.plural(load.pauses, 'GC pause')} in the last minute, up to ${format.millis(load.longestPauseMillis)}`);
 
 const Tile = ({ node }) => html`<li class="node is-${toneOf(node)}">
   <div class="row spread"><b class="wrap">${node.name}</b><${State} node=${node} /></div>

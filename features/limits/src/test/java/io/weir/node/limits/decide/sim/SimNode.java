@@ -25,7 +25,7 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
     private final NodeLeases leases;
     private final LimitNode limits;
     /** Has room for 30 keys. */
-    final KeyCapacity slowCapacity = new KeyCapacity(9_000);
+    final KeyCapacity slowCapacity = new KeyCapacity(9_300);
 
     private final SplittableRandom random;
     private final View view;

@@ -1,0 +1,55 @@
+# This module's operations of the admin API. ./weir docs --update makes openapi.json from them; OpenApiFile.java explains the form.
+
+GET /v1/sign-ups:
+  id: listSignUps
+  query:
+    all:
+      description: all customers of portals
+      schema: {type: boolean}
+    after: next of the previous page
+    limit:
+      description: 'default: 100'
+      schema: {type: integer, minimum: 1, maximum: 1000}
+  responses:
+    200: {description: the result, application/json: SignUps}
+  problems: [400, 503]
+
+POST /v1/sign-ups/{name}/approve:
+  id: approveSignUp
+  path: {name: the name of the consumer}
+  body:
+    application/json:
+      type: object
+      required: [plan]
+      properties:
+        plan: {type: string}
+  responses:
+    200: {description: the result, application/json: SignUpDecision}
+  problems: [400, 404, 409, 413, 415, 503]
+
+POST /v1/sign-ups/{name}/reject:
+  id: rejectSignUp
+  path: {name: the name of the consumer}
+  body:
+    application/json:
+      type: object
+      required: [plan]
+      properties:
+        plan: {type: string}
+        reason: {type: string, maxLength: 200}
+  responses:
+    200: {description: the result, application/json: SignUpDecision}
+  problems: [400, 404, 409, 413, 415, 503]
+
+GET /v1/consumer-events:
+  id: consumerEvents
+  query: {after: 'a cursor; default: before the oldest event', limit: '1 to 500; default: 100'}
+  responses:
+    200: {description: the result, application/json: ConsumerEvents}
+  problems: [400, 503]
+
+GET /v1/webhooks:
+  id: webhooks
+  responses:
+    200: {description: the result, application/json: Webhooks}
+  problems: [400, 503]
