@@ -233,7 +233,7 @@ class CheckerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"FIXED, 16, true", "FIXED, 18, false", "ADAPTED, 44, true", "ADAPTED, 46, false"})
+    @CsvSource({"FIXED, 16, true", "FIXED, 18, false", "ADAPTED, 74, true", "ADAPTED, 76, false"})
     void aNodeThatListensAfterTwoSecondsHasToBecomeReady(Pace pace, long second, boolean allowed) {
         History history = history(
                 pace,

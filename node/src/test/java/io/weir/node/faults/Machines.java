@@ -75,6 +75,8 @@ final class Machines implements AutoCloseable {
                                 "weir.shutdown.delay=0s",
                                 "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + folder.resolve("hosts")));
         settings.add("weir.cluster.replace-after=5s");
+        // As released, because the promises include times.
+        settings.add(ProcessCluster.CONFIRM_WITHIN + "=1s");
         // So that a few rows are merged into files, and nodes that were away have to fetch those.
         settings.add("pekko.cluster.distributed-data.weir.table-memory=300");
         for (Host host : Host.ALL) {

@@ -17,9 +17,9 @@ enum Pace {
 
     /**
      * For runs that must also pass on a slow machine. The workload waits up to a second while the machine is overloaded, and a
-     * start counts when the node is ready.
+     * start counts when the node is ready. Five JVMs that start at once on two cores need 25 to 55 s for that.
      */
-    ADAPTED(30_000);
+    ADAPTED(60_000);
 
     private static final long TICK_MILLIS = 200;
     private static final long MAX_TICK_MILLIS = 1_000;

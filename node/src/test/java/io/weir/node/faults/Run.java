@@ -121,7 +121,9 @@ final class Run implements AutoCloseable {
     /** Starts nodes, and waits until they are ready. */
     void start(Host... hosts) {
         machines.apply(Kind.START.of(hosts));
-        patiently(() -> List.of(hosts).stream().allMatch(machines::hasStarted));
+        waitAtMost(
+                Math.max(PATIENCE_MILLIS, history.pace.maxStartMillis),
+                () -> List.of(hosts).stream().allMatch(machines::hasStarted));
     }
 
     /** Starts a node, and waits for longer than a seed does before it founds a cluster. */
@@ -168,7 +170,11 @@ final class Run implements AutoCloseable {
     }
 
     private void patiently(BooleanSupplier condition) {
-        long end = history.now() + PATIENCE_MILLIS;
+        waitAtMost(PATIENCE_MILLIS, condition);
+    }
+
+    private void waitAtMost(long millis, BooleanSupplier condition) {
+        long end = history.now() + millis;
         while (!condition.getAsBoolean() && history.now() < end) {
             Await.sleep(WATCH_MILLIS);
         }

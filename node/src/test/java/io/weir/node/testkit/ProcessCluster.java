@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes as real processes on loopback, each with a data directory that survives its restarts. */
 public final class ProcessCluster implements AutoCloseable {
+    /** The setting for how long a change waits for the confirmation of each node. */
+    public static final String CONFIRM_WITHIN = "pekko.cluster.distributed-data.weir.confirm-within";
+
     private static final String TOKEN = "a-token-for-tests-0123456789abcdef";
     private static final int TLS = 100;
     private static final int ADMIN = 200;
@@ -249,6 +252,10 @@ public final class ProcessCluster implements AutoCloseable {
                 "weir.cluster.seeds=" + seeds));
         if (clusterPorts.size() == 1) {
             settings.add("weir.cluster.discovery.form-after=0s");
+        }
+        if (more.stream().noneMatch(setting -> setting.startsWith(CONFIRM_WITHIN))) {
+            // On a busy machine, a healthy node can need more than the usual second, and would be named as missing.
+            settings.add(CONFIRM_WITHIN + "=4s");
         }
         List<String> wrapper = new ArrayList<>(network == null ? List.of() : network.enter(node));
         if (Files.exists(folder.resolve("weir.yaml"))) {
