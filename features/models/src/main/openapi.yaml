@@ -3,8 +3,8 @@
 GET /v1/budgets:
   id: budgets
   query:
-    policy: 'a budget policy; default: all whose key is consumer'
-    key: {required: true, description: 'a consumer, an address, ... depending on the policy''s key'}
+    policy: 'a budget policy; default: all, or with a key those of that consumer and its team'
+    key: 'a consumer, an address, ... depending on the policy''s key; default: all that are known'
   responses:
     200: {description: the result, application/json: Budgets}
   problems: [400, 404, 503]

@@ -1,14 +1,14 @@
 package io.weir.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
 import java.util.Map;
 
 /** {@code spend} and {@code budget}: money and tokens. */
 final class BudgetCommands {
-    private static final String KEY = "\nKEY is the consumer, address or value that the policy counts by.";
-    private static final Table BUDGETS = new Table("policy key amount spent reserved left RESETS=resetsAt | added");
+    private static final String KEY = "\nKEY is the consumer, team, address or value that the policy counts by.";
 
     private BudgetCommands() {}
 
@@ -55,15 +55,30 @@ final class BudgetCommands {
                             + " requests INPUT=inputTokens CACHED=cachedTokens OUTPUT=outputTokens cost unknown")
                     .print(call, report.path("rows"));
             call.terminal()
-                    .note(Json.text(report, "total/cost") + " from " + Json.text(report, "from") + " to "
-                            + Json.text(report, "to"));
+                    .note((Json.text(report, "total/cost") + " " + Json.text(report, "currency")).strip() + " from "
+                            + Json.text(report, "from") + " to " + Json.text(report, "to"));
         });
     }
 
     private static int show(Invocation call) {
         JsonNode report =
                 call.api().get(Api.query(Api.query("/v1/budgets", "policy", call.operand(0)), "key", call.operand(1)));
-        return call.show(report, () -> BUDGETS.print(call, report.path("budgets")));
+        return call.show(report, () -> Kind.BUDGETS.table().print(call, described(report)));
+    }
+
+    /** The budgets of a report, with the fields of their table that the API does not have. */
+    static JsonNode described(JsonNode report) {
+        JsonNode budgets = report.path("budgets").deepCopy();
+        for (JsonNode budget : budgets) {
+            ((ObjectNode) budget)
+                    .put("currency", Json.text(report, "currency"))
+                    .put(
+                            "state",
+                            budget.path("usedUp").asBoolean()
+                                    ? "used-up"
+                                    : Json.text(budget, "amount").isEmpty() ? "unlimited" : "ok");
+        }
+        return budgets;
     }
 
     private static int topUp(Invocation call) {
@@ -72,7 +87,8 @@ final class BudgetCommands {
                         Api.path("budgets", call.operand(0), "top-ups"),
                         call.fields("id").put("key", call.operand(1)).put("amount", call.operand(2)));
         return call.show(result, () -> {
-            BUDGETS.print(call, List.of(result.path("budget")));
+            new Table("policy key amount spent reserved left RESETS=resetsAt | added")
+                    .print(call, List.of(result.path("budget")));
             if (result.path("repeated").asBoolean()) {
                 call.terminal().note("A top-up with this id was made before, so nothing has changed.");
             }

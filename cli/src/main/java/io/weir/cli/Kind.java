@@ -48,6 +48,13 @@ enum Kind {
             "objects",
             "name KEY=value/rate-limit/key RATE=value/rate-limit/rate BURST=value/rate-limit/burst QUOTA=value/rate-limit/quota plans | part",
             "name"),
+    BUDGETS(
+            "budget",
+            "budgets",
+            "budgets",
+            "policy key amount spent reserved left currency RESETS=resetsAt state | added",
+            "policy",
+            "key"),
     QUEUES(
             "queue",
             "concurrency",
@@ -206,13 +213,24 @@ enum Kind {
             case ERRORS, ALERTS -> Json.text(item, "state").matches("open|regressed|firing");
             case ROLLOUTS -> Json.text(item, "state").equals("rolled-back");
             case MAINTENANCE -> item.path("enabled").asBoolean();
+            case BUDGETS -> item.path("usedUp").asBoolean();
             case AUDIT -> item.path("outcome").asInt() >= 400;
             default -> false;
         };
     }
 
     boolean hasHealth() {
-        return EnumSet.of(NODES, UPSTREAMS, ENDPOINTS, CERTIFICATES, ERRORS, ALERTS, ROLLOUTS, MAINTENANCE, AUDIT)
+        return EnumSet.of(
+                        NODES,
+                        UPSTREAMS,
+                        ENDPOINTS,
+                        CERTIFICATES,
+                        ERRORS,
+                        ALERTS,
+                        ROLLOUTS,
+                        MAINTENANCE,
+                        BUDGETS,
+                        AUDIT)
                 .contains(this);
     }
 
@@ -259,7 +277,7 @@ enum Kind {
     private JsonNode fetch(Invocation call, String from) {
         JsonNode report = call.api().get(from);
         call.warn(report);
-        JsonNode items = report.path(field);
+        JsonNode items = this == BUDGETS ? BudgetCommands.described(report) : report.path(field);
         int total = report.path("total").asInt(report.path("count").asInt());
         if (total > items.size()) {
             call.terminal().note("warning: only " + items.size() + " of " + total + " " + plural() + " are listed");

@@ -20,7 +20,7 @@ final class ResourceCommands {
     private static final String KINDS =
             """
 
-            Kinds: nodes, routes, upstreams, endpoints, consumers, policies, limits, queues, listeners, apis, versions,
+            Kinds: nodes, routes, upstreams, endpoints, consumers, policies, limits, budgets, queues, listeners, apis, versions,
             certificates, sessions, registrations, rollouts, revocations, tokens, maintenance, caches, errors, alerts, plans, webhooks, backups, parts,
             revisions, audit. Endpoints and registrations are named UPSTREAM/ADDRESS.""";
 

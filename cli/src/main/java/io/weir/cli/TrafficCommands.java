@@ -30,7 +30,7 @@ final class TrafficCommands {
                     + " | MEAN-MS=figures/meanMillis BYTES-IN=figures/bytesIn BYTES-OUT=figures/bytesOut";
 
     private static final String OUTCOMES =
-            " FORWARDED=figures/forwarded DENIED=figures/denied ABANDONED=figures/abandoned COST=figures/cost";
+            " FORWARDED=figures/forwarded DENIED=figures/denied ABANDONED=figures/abandoned UNITS=figures/cost";
 
     private TrafficCommands() {}
 
@@ -185,6 +185,11 @@ final class TrafficCommands {
                     .add(row.path("requestId").asText("-"))
                     .add(row.path("apiKey").asText("-"));
         }
+        for (String field : List.of("model", "inputTokens", "outputTokens", "cost")) {
+            if (row.has(field)) {
+                line.add(field.replace("Tokens", "") + "=" + Json.text(row, field));
+            }
+        }
         return line.add(Json.text(row, "problem")).toString().strip();
     }
 
@@ -255,7 +260,7 @@ final class TrafficCommands {
         if (report.at("/total/unclassified").asLong() > 0) {
             call.terminal()
                     .note("warning: release 0.2.0 counted " + Json.text(report, "total/unclassified")
-                            + " of the requests, which are missing from forwarded, denied and cost");
+                            + " of the requests, which are missing from forwarded, denied and units");
         }
         int status = call.show(report, () -> {
             new Table((call.has("step") ? "time " : "") + keys(by) + "REQUESTS=figures/requests "

@@ -11,6 +11,11 @@ import java.util.stream.Stream;
 public sealed interface BackendCredentials {
     List<SecretRef> secrets();
 
+    /** Whether they differ for each caller. */
+    default boolean isOfCaller() {
+        return false;
+    }
+
     /** The same header in every request. */
     record Fixed(String header, HeaderSecret value) implements BackendCredentials {
         @Override
@@ -20,45 +25,72 @@ public sealed interface BackendCredentials {
     }
 
     /**
-     * A bearer token from the client credentials grant (RFC 6749 §4.4).
+     * A bearer token from the client credentials grant (RFC 6749 §4.4), or from an exchange.
      *
-     * @param secret the client secret, or a private key in PEM
+     * @param clientId empty if the provider needs none
+     * @param secret the client secret, or a private key in PEM; empty if an exchange needs none
      * @param auth how the client secret is sent; empty for a private key (RFC 7523 §2.2)
      * @param resources RFC 8707
      */
     record OAuth2(
             URI tokenUrl,
             String clientId,
-            SecretRef secret,
+            Optional<SecretRef> secret,
             Optional<Credential.ClientAuth> auth,
             Optional<String> keyId,
             List<String> scopes,
             Optional<String> audience,
             List<URI> resources,
             Optional<SecretRef> trust,
-            Duration timeout)
+            Duration timeout,
+            Optional<TokenExchange> exchange)
             implements BackendCredentials {
         @Override
         public List<SecretRef> secrets() {
-            return List.of(secret);
+            return Stream.concat(secret.stream(), exchange.flatMap(TokenExchange::subjectToken).stream())
+                    .toList();
         }
+
+        @Override
+        public boolean isOfCaller() {
+            return exchange.isPresent() && exchange.get().subjectToken().isEmpty();
+        }
+    }
+
+    /**
+     * RFC 8693.
+     *
+     * @param subjectToken the gateway's own; empty for that of the caller
+     * @param type of the subject token, as a URI
+     */
+    record TokenExchange(Optional<SecretRef> subjectToken, String type) {}
+
+    record AwsKey(SecretRef id, SecretRef secret, Optional<SecretRef> sessionToken) {}
+
+    /** Whose role the temporary credentials of AWS have. */
+    enum AwsRole {
+        POD,
+        MACHINE
     }
 
     /**
      * AWS Signature Version 4.
      *
+     * @param key and {@code role} exclude each other
      * @param clientHeaders the {@code x-amz-} headers that clients may send, in lower case; a name may end in {@code *}
      */
     record Aws(
             String service,
             String region,
-            SecretRef accessKeyId,
-            SecretRef secretAccessKey,
-            Optional<SecretRef> sessionToken,
+            Optional<AwsKey> key,
+            Optional<AwsRole> role,
             int maxBodyBytes,
             List<String> clientHeaders)
             implements BackendCredentials {
         private static final Set<String> S3 = Set.of("s3", "s3-object-lambda", "s3-outposts");
+
+        /** Stands for the credentials of a role wherever secrets are guarded. The environment says where they come from. */
+        private static final SecretRef OF_ROLE = new SecretRef(SecretRef.Kind.ENV, "AWS_*");
 
         /** S3 accepts unsigned bodies, and has its own rules for paths. */
         public boolean isS3() {
@@ -67,8 +99,9 @@ public sealed interface BackendCredentials {
 
         @Override
         public List<SecretRef> secrets() {
-            return Stream.concat(Stream.of(accessKeyId, secretAccessKey), sessionToken.stream())
-                    .toList();
+            return key.map(one -> Stream.concat(Stream.of(one.id(), one.secret()), one.sessionToken().stream())
+                            .toList())
+                    .orElse(List.of(OF_ROLE));
         }
     }
 }

@@ -56,13 +56,15 @@ public record GatewayConfig(
      * @param paths how backends handle paths, unless their upstream overrides it
      * @param importance by consumer plan, for routes that have none
      * @param parts what the tokens of a part may claim, by its name
+     * @param currency of all amounts of money; empty if it has no name
      */
     public record Defaults(
             boolean deniesWithoutRule,
             PathHandling paths,
             Map<String, Importance> importance,
-            Map<String, Scope> parts) {
-        public static final Defaults NONE = new Defaults(false, PathHandling.NONE, Map.of(), Map.of());
+            Map<String, Scope> parts,
+            String currency) {
+        public static final Defaults NONE = new Defaults(false, PathHandling.NONE, Map.of(), Map.of(), "");
     }
 
     public Optional<Plan> plan(String name) {

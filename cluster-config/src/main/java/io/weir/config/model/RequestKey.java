@@ -4,10 +4,10 @@ import java.util.List;
 
 /**
  * The request attribute used as a key: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
- * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME}, {@code route} (one key for each route) or {@code all} (one key for all routes). Limits also take {@code mcp-method} and
+ * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME}, {@code group:PATTERN}, {@code metadata:NAME}, {@code route} (one key for each route) or {@code all} (one key for all routes). Limits also take {@code mcp-method} and
  * {@code mcp-tool}, with or without a name, and then apply only to the requests that have such a method or tool.
  *
- * @param name the header, cookie, parameter, claim, method or tool; empty for other kinds
+ * @param name the header, cookie, parameter, claim, groups, metadata, method or tool; empty for other kinds
  */
 public record RequestKey(Kind kind, String name) {
     public enum Kind {
@@ -21,7 +21,9 @@ public record RequestKey(Kind kind, String name) {
         COOKIE,
         MCP_METHOD,
         MCP_TOOL,
-        ALL
+        ALL,
+        GROUP,
+        METADATA
     }
 
     public static final RequestKey CONSUMER = new RequestKey(Kind.CONSUMER, "");
@@ -36,7 +38,7 @@ public record RequestKey(Kind kind, String name) {
 
     /** Whether the key requires an authenticated consumer. */
     public boolean requiresConsumer() {
-        return kind == Kind.CONSUMER || kind == Kind.CLAIM;
+        return kind == Kind.CONSUMER || kind == Kind.CLAIM || kind == Kind.GROUP || kind == Kind.METADATA;
     }
 
     /** Whether the key requires the policy {@code mcp}. */

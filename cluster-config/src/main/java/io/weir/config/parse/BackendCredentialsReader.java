@@ -18,6 +18,8 @@ final class BackendCredentialsReader {
     private static final SecretRef NOTHING = new SecretRef(SecretRef.Kind.ENV, "");
     private static final Pattern AWS_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,62}");
     private static final Pattern AMZ_HEADER = Pattern.compile("x-amz-(?:[a-z0-9-]{1,100}|[a-z0-9-]{0,100}\\*)");
+    private static final String CLIENT_ID = "the gateway's client id at the provider";
+    private static final String TOKEN_TYPE = "urn:ietf:params:oauth:token-type:";
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(30);
 
     private BackendCredentialsReader() {}
@@ -51,7 +53,7 @@ final class BackendCredentialsReader {
                 header(fields),
                 child(
                                 fields.about("The gateway fetches access tokens with the client"
-                                        + " credentials grant, and sends them to the backend."),
+                                        + " credentials grant or by an exchange, and sends them to the backend."),
                                 "oauth2",
                                 "a mapping with token-url, client-id and client-secret")
                         .map(BackendCredentialsReader::oauth2),
@@ -92,8 +94,19 @@ final class BackendCredentialsReader {
     private static BackendCredentials.OAuth2 oauth2(MappingReader fields) {
         URI url = fields.about("The provider's token endpoint. It needs `https`, except on loopback.")
                 .required("token-url", ValueTypes.SECURE_URL, URI.create("https://invalid"));
-        String id = fields.about("The gateway's client id at the provider.")
-                .required("client-id", ValueTypes.ASCII.expecting("the gateway's client id at the provider"), "");
+        Optional<BackendCredentials.TokenExchange> exchange = exchange(fields);
+        // A workload's own token can be all that the provider asks for.
+        boolean mayBeAnonymous =
+                exchange.flatMap(BackendCredentials.TokenExchange::subjectToken).isPresent()
+                        && !fields.has("client-secret")
+                        && !fields.has("private-key");
+        String id = fields.about(
+                        "The gateway's client id at the provider.", "required, unless `subject-token` is a secret")
+                .value("client-id", ValueTypes.ASCII.expecting(CLIENT_ID))
+                .orElse("");
+        if (!fields.has("client-id") && (fields.has("client-secret") || fields.has("private-key"))) {
+            fields.missing("client-id", CLIENT_ID);
+        }
         Optional<SecretRef> secret =
                 secret(fields.about("The gateway's client secret. Use either this or `private-key`."), "client-secret");
         Credential.ClientAuth auth = CredentialReader.clientAuthOrBasic(fields);
@@ -104,7 +117,7 @@ final class BackendCredentialsReader {
         BackendCredentials.OAuth2 read = new BackendCredentials.OAuth2(
                 url,
                 id,
-                secret.or(() -> key).orElse(NOTHING),
+                secret.or(() -> key),
                 secret.map(ref -> auth),
                 fields.about("The `kid` of the assertion that is signed with `private-key`.")
                         .value("key-id", ValueTypes.ASCII.expecting("the id of the key at the provider")),
@@ -127,14 +140,60 @@ final class BackendCredentialsReader {
                         .valueOr(
                                 "timeout",
                                 ValueType.duration(Duration.ofMillis(100), MAX_TIMEOUT),
-                                Duration.ofSeconds(5)));
+                                Duration.ofSeconds(5)),
+                exchange);
         fields.end();
-        if (fields.has("client-secret") == fields.has("private-key")) {
+        if (fields.has("client-secret") == fields.has("private-key") && !mayBeAnonymous) {
             fields.mistakes().add(fields.place(), "needs one of client-secret and private-key", "exactly one");
         }
         onlyWith(fields, "client-auth", "client-secret");
         onlyWith(fields, "key-id", "private-key");
         return read;
+    }
+
+    private static Optional<BackendCredentials.TokenExchange> exchange(MappingReader fields) {
+        Optional<Optional<SecretRef>> subject = fields.about(
+                        "The token that is [exchanged](reference/backend-credentials.md#token-exchange) for the backend's:"
+                                + " the one that the `caller` has sent, or the gateway's own.")
+                .value(
+                        "subject-token",
+                        ValueTypes.SECRET
+                                .<Optional<SecretRef>>parsedBy(
+                                        text -> text.equals("caller")
+                                                ? Optional.of(Optional.empty())
+                                                : Optional.of(ValueTypes.SECRET.apply(text))
+                                                        .filter(Optional::isPresent),
+                                        "caller, " + ValueParsers.SECRET)
+                                .also(new Syntax.Words(List.of("caller"))));
+        Optional<String> type = fields.about(
+                        "What kind of token `subject-token` is.", "`access_token` for the caller's, otherwise `jwt`")
+                .value("subject-token-type", ValueType.words("access_token", "jwt", "id_token"));
+        onlyWith(fields, "subject-token-type", "subject-token");
+        return subject.map(token -> new BackendCredentials.TokenExchange(
+                token, TOKEN_TYPE + type.orElse(token.isEmpty() ? "access_token" : "jwt")));
+    }
+
+    private static Optional<BackendCredentials.AwsKey> awsKey(MappingReader fields) {
+        String needed = "required without `role`";
+        BackendCredentials.AwsKey key = new BackendCredentials.AwsKey(
+                secret(fields.about("The id of the access key.", needed), "access-key-id")
+                        .orElse(NOTHING),
+                secret(fields.about("The secret of the access key.", needed), "secret-access-key")
+                        .orElse(NOTHING),
+                secret(
+                        fields.about("The token of temporary credentials that another program renews."),
+                        "session-token"));
+        if (!fields.has("role")) {
+            Stream.of("access-key-id", "secret-access-key")
+                    .filter(field -> !fields.has(field))
+                    .forEach(field -> fields.missing(field, ValueParsers.SECRET + ", or role"));
+            return Optional.of(key);
+        }
+        if (Stream.of("access-key-id", "secret-access-key", "session-token").anyMatch(fields::has)) {
+            fields.mistake(
+                    "role", "cannot be combined with an access key", "role, or access-key-id and secret-access-key");
+        }
+        return Optional.empty();
     }
 
     private static Optional<URI> resource(String text) {
@@ -152,12 +211,11 @@ final class BackendCredentialsReader {
                         .required("service", ValueType.matching("name", AWS_NAME, "a signing name, e.g. s3"), ""),
                 fields.about("The region of the service, such as `us-east-1`.")
                         .required("region", ValueType.matching("name", AWS_NAME, "a region, e.g. us-east-1"), ""),
-                fields.about("The id of the access key.").required("access-key-id", ValueTypes.SECRET, NOTHING),
-                fields.about("The secret of the access key.").required("secret-access-key", ValueTypes.SECRET, NOTHING),
-                secret(
-                        fields.about("The token of temporary credentials. Weir does not renew them, and uses no profile"
-                                + " and no metadata service, so another program has to replace the files."),
-                        "session-token"),
+                awsKey(fields),
+                fields.about(
+                                "Each node gets temporary credentials for the [role](reference/backend-credentials.md#roles)"
+                                        + " of its pod or its machine.")
+                        .value("role", ValueType.oneOf(BackendCredentials.AwsRole.values())),
                 (int) fields.about("The body is collected and hashed for the signature, and a larger one gets"
                                 + " 413. Bodies for S3 are streamed, so the field is not allowed there.")
                         .size("max-body", 10 << 20, 1, 64 << 20),

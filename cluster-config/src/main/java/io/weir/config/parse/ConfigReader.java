@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Parses and validates a YAML or JSON configuration, reporting all errors at once. Stateless, thread-safe. */
@@ -165,7 +166,14 @@ public final class ConfigReader {
                                 + " equal. An upstream can override this with its own `paths`."),
                         false),
                 ConcurrencyReader.importanceOfPlans(fields),
-                ScopeReader.ofParts(fields));
+                ScopeReader.ofParts(fields),
+                fields.about("The currency of all prices and budgets, such as `USD`. Reports and"
+                                + " errors name it. Changing it converts no amount.")
+                        .valueOr(
+                                "currency",
+                                ValueType.matching(
+                                        "name", Pattern.compile("[A-Za-z]{1,20}"), "letters, such as USD or credits"),
+                                ""));
         fields.reserved("timeouts", "limits", "policies", "retry").end();
         return defaults;
     }

@@ -6,6 +6,7 @@ import io.weir.config.model.RequestKey;
 import io.weir.config.model.SecretRef;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.value.IpAddress;
+import io.weir.protocol.http.value.Unicode;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.DateTimeException;
@@ -40,7 +41,7 @@ public final class ValueParsers {
     public static final String DATE = "a date, e.g. 2027-01-31";
     public static final String INSTANT = "a date or a time in UTC, e.g. 2027-01-31 or 2027-01-31T12:00:00Z";
     public static final String KEY =
-            "consumer, address, route, all, header:NAME, cookie:NAME, query:NAME, path:PARAMETER or claim:NAME";
+            "consumer, address, route, all, header:NAME, cookie:NAME, query:NAME, path:PARAMETER, claim:NAME, group:PATTERN or metadata:NAME";
     public static final String LIMIT_KEY =
             KEY + "; with an mcp policy also mcp-method, mcp-method:NAME, mcp-tool or mcp-tool:NAME";
     public static final String SECRET = "file:PATH or env:NAME";
@@ -279,6 +280,11 @@ public final class ValueParsers {
                 matching(MCP_NAME, name).map(method -> new RequestKey(RequestKey.Kind.MCP_METHOD, method));
             case "mcp-tool" -> matching(MCP_NAME, name).map(tool -> new RequestKey(RequestKey.Kind.MCP_TOOL, tool));
             case "claim" -> claim(name).map(claim -> new RequestKey(RequestKey.Kind.CLAIM, claim));
+            case "metadata" -> claim(name).map(field -> new RequestKey(RequestKey.Kind.METADATA, field));
+            case "group" ->
+                name.matches("\\*|[^\\s*]{1,200}\\*?")
+                        ? Optional.of(new RequestKey(RequestKey.Kind.GROUP, Unicode.normalize(name)))
+                        : Optional.empty();
             default -> Optional.empty();
         };
     }

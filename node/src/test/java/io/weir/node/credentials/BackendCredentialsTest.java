@@ -3,6 +3,12 @@ package io.weir.node.credentials;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
 import io.weir.config.change.SecretRecipients;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
@@ -19,6 +25,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.testkit.Await;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -149,6 +156,85 @@ final class BackendCredentialsTest {
             assertThat(new String(calls.get(0).body(), StandardCharsets.UTF_8).split("&"))
                     .containsExactlyInAnyOrder(
                             "grant_type=client_credentials", "scope=a+b", "audience=api", "resource=urn%3Ar");
+        }
+    }
+
+    private List<String> parameters(int call) {
+        return List.of(
+                URLDecoder.decode(new String(calls.get(call).body(), StandardCharsets.UTF_8), StandardCharsets.UTF_8)
+                        .split("&"));
+    }
+
+    @Test
+    void exchangesTheGatewaysOwnTokenAndAcceptsApigeesType() {
+        reply = reply.replace("bearer", "BearerToken");
+        try (TestBackend backend = TestBackend.saying("");
+                TestGateway gateway = gateway(
+                        Documents.to(backend)
+                                .upstream(
+                                        "credentials: { oauth2: { token-url: 'https://sts.example/token', subject-token: 'file:T', audience: pool } }"));
+                WireClient client = gateway.client()) {
+            client.get("/");
+
+            assertThat(backend.request().values("Authorization")).containsExactly("Bearer token-1");
+            assertThat(parameters(0))
+                    .containsExactlyInAnyOrder(
+                            "grant_type=urn:ietf:params:oauth:grant-type:token-exchange",
+                            "subject_token=s3cret-T",
+                            "subject_token_type=urn:ietf:params:oauth:token-type:jwt",
+                            "requested_token_type=urn:ietf:params:oauth:token-type:access_token",
+                            "audience=pool");
+        }
+    }
+
+    private String tokenOf(String subject) throws JOSEException {
+        JWSObject token = new JWSObject(
+                new JWSHeader(JWSAlgorithm.HS256),
+                new Payload(Map.of(
+                        "iss", "idp", "sub", subject, "exp", Instant.now().getEpochSecond() + 600)));
+        token.sign(new MACSigner(secret + "K"));
+        return "Authorization: Bearer " + token.serialize() + "\r\n";
+    }
+
+    @Test
+    void exchangesTheTokenOfEachCallerOnceInItsLifetime() throws JOSEException {
+        secret = "s3cret-".repeat(5);
+        String ann = tokenOf("ann");
+        try (TestBackend backend = TestBackend.saying("");
+                TestGateway gateway = gateway(
+                        """
+                        weir: 1
+                        listeners: [{ name: public, address: "127.0.0.1:0" }]
+                        upstreams: [{ name: backend, endpoints: ["%s"], %s }]
+                        policies: [{ name: login, authenticate: { any-of: [{ jwt: { issuer: idp, secret: "env:K" } }] } }]
+                        routes: [{ name: open, match: { path: /open }, to: backend }, { name: all, policies: [login], to: backend }]
+                        """
+                                .formatted(
+                                        backend.address(),
+                                        OAUTH2.replace("scopes:", "subject-token: caller, scopes:")));
+                WireClient client = gateway.client()) {
+            client.get("/", ann);
+            client.get("/", tokenOf("bob"));
+            client.get("/", ann);
+            now.addAndGet(90_000);
+            client.get("/", ann);
+
+            assertThat(backend.requests())
+                    .flatMap(request -> request.values("Authorization"))
+                    .containsExactly("Bearer token-1", "Bearer token-2", "Bearer token-1", "Bearer token-3");
+            assertThat(parameters(0))
+                    .contains(
+                            "subject_token=" + ann.strip().split(" ")[2],
+                            "subject_token_type=urn:ietf:params:oauth:token-type:access_token",
+                            "scope=a b");
+            assertThat(client.get("/open", ann).problem()).isEqualTo("no-subject-token");
+            status = 400;
+            reply = "{\"error\":\"invalid_request\"}";
+            assertThat(client.get("/", tokenOf("cy")).problem()).isEqualTo("token-exchange-denied");
+            status = 500;
+            reply = "";
+            assertThat(client.get("/", tokenOf("dan")).status()).isEqualTo(503);
+            assertThat(backend.requests()).hasSize(4);
         }
     }
 
@@ -344,6 +430,9 @@ final class BackendCredentialsTest {
                     { oauth2: { token-url: 'http://a', client-id: a, client-secret: 'env:A' } } | an https URL
                     { oauth2: { token-url: 'https://a', client-id: a } } | needs one of client-secret and private-key
                     { aws: { service: s3, region: a, access-key-id: 'env:A', secret-access-key: s3cret } } | file:PATH or env:NAME
+                    { aws: { service: s3, region: a, role: pod, access-key-id: 'env:A' } } | cannot be combined with an access key
+                    { oauth2: { token-url: 'https://a', client-id: a, subject-token: caller } } | needs one of client-secret and private-key
+                    { oauth2: { token-url: 'https://a', subject-token: 'env:A', subject-token-type: saml } } | access_token, jwt or id_token
                     """)
     void reportsMistakes(String credentials, String expected) {
         assertThat(ConfigReader.read(
@@ -359,6 +448,14 @@ final class BackendCredentialsTest {
 
     private static Set<SecretRecipients.Recipient> recipients(String document) {
         return SecretRecipients.of(ConfigReader.read(document, "test.yaml").orThrow());
+    }
+
+    @Test
+    void aRoleIsGuardedLikeASecret() {
+        assertThat(recipients(Documents.toAddresses()
+                        .upstream("credentials: { aws: { service: s3, region: a, role: machine } }")
+                        .toString()))
+                .isNotEmpty();
     }
 
     @Test

@@ -36,8 +36,8 @@ final class Clients {
     /** Longer than any wait that the docs name. */
     static final int TIMEOUT_MILLIS = 25_000;
 
-    /** After any fault, these list its failed requests for 15 minutes, so that a status could never be "No problems." */
-    private static final Set<String> ABOUT_EARLIER_REQUESTS = Set.of("error", "revision");
+    /** After any fault, these list its failed requests for 15 minutes, so that a status could never be "No problems." The workload also uses up its budget. */
+    private static final Set<String> ABOUT_EARLIER_REQUESTS = Set.of("error", "revision", "budget", "model");
 
     private static final String CATCHING_UP = "the changes since this node was away";
 

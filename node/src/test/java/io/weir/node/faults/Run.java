@@ -121,9 +121,8 @@ final class Run implements AutoCloseable {
     /** Starts nodes, and waits until they are ready. */
     void start(Host... hosts) {
         machines.apply(Kind.START.of(hosts));
-        waitAtMost(
-                Math.max(PATIENCE_MILLIS, history.pace.maxStartMillis),
-                () -> List.of(hosts).stream().allMatch(machines::hasStarted));
+        waitAtMost(Math.max(PATIENCE_MILLIS, history.pace.maxStartMillis), () -> List.of(hosts).stream()
+                .allMatch(machines::hasStarted));
     }
 
     /** Starts a node, and waits for longer than a seed does before it founds a cluster. */

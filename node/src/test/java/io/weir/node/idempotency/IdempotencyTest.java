@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,20 @@ class IdempotencyTest {
 
     private void awaitEnded(int count) {
         Await.until(() -> count + " requests have ended", () -> gateway.ended().size() >= count);
+    }
+
+    @Test
+    void anUploadWithAnotherBoundaryIsTheSameRequest() {
+        start("", counting());
+        BiFunction<String, String, WireMessage> upload = (boundary, content) -> send(
+                "POST /orders",
+                KEY + "Content-Type: multipart/form-data; boundary=" + boundary + "\r\n",
+                "--" + boundary + "\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n" + content + "\r\n--"
+                        + boundary + "--\r\n");
+
+        assertThat(upload.apply("first", "invoice").body()).isEqualTo("order 1");
+        assertThat(upload.apply("----second", "invoice").body()).isEqualTo("order 1");
+        assertThat(upload.apply("first", "another").status()).isEqualTo(422);
     }
 
     @Test

@@ -127,7 +127,7 @@ class FilterOrderTest {
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter DecompressFilter McpFilter AuthorizeFilter ExtAuthzFilter GrantFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
-                                + " FaultFilter IdempotencyFilter ModelsFilter BudgetFilter ToolListFilter StickyFilter");
+                                + " FaultFilter IdempotencyFilter ModelsFilter ModelListFilter BudgetFilter QuestionFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
                 .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");

@@ -7,19 +7,37 @@ import java.util.List;
  *
  * @param rows the most expensive first
  * @param moreRows how many were left out
+ * @param days the cost of each day that has one, the earliest first
+ * @param currency empty if the configuration names none
  * @param missing the nodes whose latest requests may be missing
  */
-public record SpendReport(String from, String to, Row total, List<Row> rows, int moreRows, List<String> missing) {
+public record SpendReport(
+        String from,
+        String to,
+        Row total,
+        List<Row> rows,
+        int moreRows,
+        List<Day> days,
+        String currency,
+        List<String> missing) {
     public SpendReport withMissing(List<String> nodes) {
-        return new SpendReport(from, to, total, rows, moreRows, nodes);
+        return new SpendReport(from, to, total, rows, moreRows, days, currency, nodes);
     }
+
+    public SpendReport in(String name) {
+        return new SpendReport(from, to, total, rows, moreRows, days, name, missing);
+    }
+
+    /** @param cost a decimal number */
+    @Schema(name = "SpendDay")
+    public record Day(String day, String cost) {}
 
     /**
      * @param consumer empty, like {@code model}, unless the report is grouped by it
      * @param model or {@code tool:NAME}
      * @param inputTokens including the cached ones
      * @param cost a decimal number
-     * @param unknown requests whose result is unknown, and whose reservation is in {@code cost}
+     * @param unknown requests whose result or usage is unknown, and whose reservation is in {@code cost}
      */
     @Schema(name = "SpendRow")
     public record Row(
@@ -32,16 +50,23 @@ public record SpendReport(String from, String to, Row total, List<Row> rows, int
             String cost,
             long unknown) {}
 
-    /** {@code GET /v1/budgets} */
-    public record Budgets(List<Budget> budgets) {}
+    /**
+     * {@code GET /v1/budgets}
+     *
+     * @param total more than are listed if consumers that have spent less are left out
+     * @param currency empty if the configuration names none
+     */
+    public record Budgets(List<Budget> budgets, int total, String currency) {}
 
     /**
-     * @param amount including {@code added}, the top-ups
+     * @param key in a list of all budgets, a star stands for each key that has spent nothing
+     * @param amount including {@code added}, the top-ups. Empty if it is unlimited
      * @param added a decimal number
      * @param spent a decimal number
      * @param reserved for running requests, as credit of nodes, or lost in crashes
-     * @param left a decimal number
+     * @param left a decimal number; empty if the amount is unlimited
      * @param resetsAt empty for a prepaid balance
+     * @param usedUp all is spent, or at least 80 % and a request has not fitted
      */
     public record Budget(
             String policy,
@@ -51,7 +76,8 @@ public record SpendReport(String from, String to, Row total, List<Row> rows, int
             String spent,
             String reserved,
             String left,
-            String resetsAt) {}
+            String resetsAt,
+            boolean usedUp) {}
 
     /** @param repeated a top-up with this id was made before, so nothing has changed */
     public record TopUp(Budget budget, boolean repeated) {}

@@ -1,5 +1,6 @@
 package io.weir.protocol.http;
 
+import io.weir.protocol.http.value.MediaType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,11 @@ public final class ResponseHeaderLines {
     }
 
     /** Removes the headers. */
+    public boolean isEventStream() {
+        String type = value("content-type");
+        return type != null && MediaType.essence(type).equals("text/event-stream");
+    }
+
     public ResponseHeaderLines drop(String... names) {
         List<String> dropped = List.of(names);
         lines.removeIf(line -> dropped.contains(line.name()));

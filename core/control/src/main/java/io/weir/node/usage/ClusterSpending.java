@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -214,9 +216,11 @@ public final class ClusterSpending implements Spending, SpendReports {
         String prefix = query.consumer().map(name -> subject(keys.of(name), "")).orElse(RowNames.start(query.prefix()));
         Map<List<String>, long[]> groups = new HashMap<>();
         long[] total = new long[WIDTH];
+        Map<String, Long> costs = new TreeMap<>();
         CompletionStage<?> all = CompletableFuture.completedFuture(null);
         for (long day = query.from().toEpochDay(); day < query.to().toEpochDay(); day++) {
             String table = days(day);
+            String date = LocalDate.ofEpochDay(day).toString();
             all = all.thenCompose(done -> read(table, prefix, bytes(prefix), row -> {
                 String[] names = new String(row.key(), StandardCharsets.UTF_8).split("\0", -1);
                 if (query.model()
@@ -227,6 +231,7 @@ public final class ClusterSpending implements Spending, SpendReports {
                     List<String> group = List.of(query.byConsumer() ? names[0] : "", query.byModel() ? names[1] : "");
                     add(groups.computeIfAbsent(group, absent -> new long[WIDTH]), counts);
                     add(total, counts);
+                    costs.merge(date, counts[COST], Long::sum);
                 }
                 if (groups.size() > MAX_ROWS) {
                     throw AdminException.badRequest(
@@ -251,6 +256,10 @@ public final class ClusterSpending implements Spending, SpendReports {
                                 group.getValue()))
                         .toList(),
                 Math.max(0, groups.size() - query.top()),
+                costs.entrySet().stream()
+                        .map(day -> new SpendReport.Day(day.getKey(), Money.text(day.getValue())))
+                        .toList(),
+                "",
                 List.of()));
     }
 

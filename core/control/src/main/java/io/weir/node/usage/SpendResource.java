@@ -38,10 +38,10 @@ public final class SpendResource implements AdminExtension {
                 "/v1/spend",
                 AdminRole.VIEWER,
                 "money and tokens by consumer and model over whole days",
-                this::report);
+                call -> report(call, ports.config().live().document().defaults().currency()));
     }
 
-    private CompletionStage<HttpResponse> report(AdminRequest call) {
+    private CompletionStage<HttpResponse> report(AdminRequest call, String currency) {
         call.allowQuery("from", "to", "by", "consumer", "model", "prefix", "top", "format");
         call.rejectRepeatedQuery();
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
@@ -66,7 +66,7 @@ public final class SpendResource implements AdminExtension {
                         Unicode.normalize(call.query("prefix").orElse("")),
                         call.number("top", 1, Integer.MAX_VALUE, Integer.MAX_VALUE)))
                 .thenApply(report -> format.equals("json")
-                        ? AdminResponses.json(200, report)
+                        ? AdminResponses.json(200, report.in(currency))
                         : UsageResource.withMissing(
                                 AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv(report)), report.missing()));
     }

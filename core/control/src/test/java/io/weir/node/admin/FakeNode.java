@@ -69,6 +69,7 @@ public final class FakeNode implements ClusterView, ConfigService {
                             HAS_LIMITS ? "per-client" : "");
 
     public volatile ClusterUsage usage = TestUsage.idle();
+    public volatile PolicyStates states = FakeServices.localStates();
     public volatile AdminIssuer issuer = AdminIssuer.NONE;
     public final FakeTokens tokens = new FakeTokens();
     public final FakeAudit audit = new FakeAudit();
@@ -131,7 +132,7 @@ public final class FakeNode implements ClusterView, ConfigService {
                 .store(() -> config.live().document().consumers());
         NodeServices all = services.with(Snapshots.class, new Snapshots())
                 .with(NodeCalls.class, logCalls)
-                .with(PolicyStates.class, FakeServices.localStates())
+                .with(PolicyStates.class, states)
                 .with(SpendReports.class, TestUsage.NO_SPENDING)
                 .with(ClusterUsage.class, usage)
                 .with(ConsumerKeys.class, new ConsumerKeys(consumers.consumers(), () -> config.live()

@@ -72,8 +72,8 @@ public final class TestUsage {
 
         @Override
         public CompletionStage<SpendReport> report(Query query) {
-            return CompletableFuture.completedFuture(
-                    new SpendReport(query.from().toString(), query.to().toString(), none, List.of(), 0, List.of()));
+            return CompletableFuture.completedFuture(new SpendReport(
+                    query.from().toString(), query.to().toString(), none, List.of(), 0, List.of(), "", List.of()));
         }
 
         @Override

@@ -81,6 +81,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Null unless the policy {@code mcp} has read the request. */
     public @Nullable McpCall mcpCall;
 
+    /** Null unless the request was for a model or a priced tool. */
+    public @Nullable ModelUse model;
+
     public @Nullable String coding;
     public long plainBytes;
     public long codedBytes;
@@ -197,6 +200,7 @@ public class ExchangeRecord implements FilterContext.Log {
         cache = null;
         operation = null;
         mcpCall = null;
+        model = null;
         coding = null;
         plainBytes = 0;
         codedBytes = 0;

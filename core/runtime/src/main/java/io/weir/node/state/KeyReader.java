@@ -81,6 +81,10 @@ public final class KeyReader {
             case PATH -> exchange.head().buffer();
             case ALL -> EVERYTHING;
             case CLAIM -> claim(exchange);
+            case GROUP, METADATA -> {
+                ConsumerPlan consumer = exchange.consumer();
+                yield (consumer == null ? "" : team(key, consumer)).getBytes(StandardCharsets.UTF_8);
+            }
             case ROUTE -> routeKey;
             case MCP_METHOD, MCP_TOOL -> mcpName(exchange).getBytes(StandardCharsets.UTF_8);
         };
@@ -94,7 +98,7 @@ public final class KeyReader {
     public long range(FilterContext exchange, byte[] array) {
         return switch (key.kind()) {
             case CONSUMER, ADDRESS, ROUTE, ALL -> array.length;
-            case CLAIM, MCP_METHOD, MCP_TOOL -> array.length == 0 ? NONE : array.length;
+            case CLAIM, GROUP, METADATA, MCP_METHOD, MCP_TOOL -> array.length == 0 ? NONE : array.length;
             case HEADER -> headerRange(exchange.current());
             case COOKIE -> cookieRange(exchange.current());
             case QUERY -> {
@@ -124,6 +128,22 @@ public final class KeyReader {
         int end = range == NONE ? 0 : end(range);
         byte[] decoded = decoded(array, start, end);
         return decoded == null ? Rendezvous.hash(array, start, end) : Rendezvous.hash(decoded, 0, decoded.length);
+    }
+
+    /** The value of a key {@code group} or {@code metadata}; empty if there is none. Of several groups, the first in the alphabet counts. */
+    public static String team(RequestKey key, ConsumerPlan consumer) {
+        String pattern = key.name();
+        if (key.kind() == RequestKey.Kind.METADATA) {
+            return Claims.text(consumer.metadata(), pattern);
+        }
+        String first = "";
+        for (String group : consumer.groups()) {
+            boolean matches = pattern.endsWith("*")
+                    ? group.regionMatches(0, pattern, 0, pattern.length() - 1)
+                    : group.equals(pattern);
+            first = matches && (first.isEmpty() || group.compareTo(first) < 0) ? group : first;
+        }
+        return first;
     }
 
     /** Empty if the request is unauthenticated or the claim is not a single value. */

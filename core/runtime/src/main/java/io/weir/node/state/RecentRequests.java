@@ -45,6 +45,7 @@ public interface RecentRequests {
             long bytesOut,
             int retries,
             String cache,
+            ModelUse model,
             String routingHeaders) {}
 
     /**

@@ -12,7 +12,7 @@ public interface Spending {
 
     /**
      * @param cost in millionths
-     * @param unknown requests whose reservation has counted in full
+     * @param unknown requests that have cost at least their reservation, because their usage was unknown
      */
     record Spend(long requests, long inputTokens, long cachedTokens, long outputTokens, long cost, long unknown) {}
 }

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates the gateway to one upstream. It keeps nothing of a request. Thread-safe, never blocks. */
+/** Authenticates the gateway to one upstream. Thread-safe, never blocks. */
 public interface UpstreamCredentials {
     Problem TRACE_DENIED = Problem.of(403, "trace-denied", "TRACE is not allowed");
 
@@ -40,6 +41,11 @@ public interface UpstreamCredentials {
 
     /** @param critical whether requests fail because of it */
     record Failure(boolean critical, String text, Instant since) {}
+
+    /** Those for one request, which may depend on its caller. Requests that the gateway makes itself use this object. */
+    default UpstreamCredentials of(FilterContext exchange) {
+        return this;
+    }
 
     /** The limit of a body that {@link #apply} needs; 0 if it needs none. */
     default int maxBodyBytes() {

@@ -87,11 +87,12 @@ public final class AuthorizeFilter implements Filter {
         return decision.names(new RequestSubject(exchange, exchange.identity(), hidden));
     }
 
-    /** Whether the caller of this request could make that call. */
+    /** Whether the caller of this request could make that call, if need be after asking its user for further scopes. */
     boolean wouldAllow(FilterContext exchange, McpCall call) {
         RequestSubject subject = new RequestSubject(exchange, exchange.identity(), hidden);
         subject.assumed = call;
-        return decision.evaluate(subject) == Ternary.YES;
+        return decision.evaluate(subject) == Ternary.YES
+                || !neededScopes(exchange, subject).isEmpty();
     }
 
     private boolean couldAuthenticate(RequestSubject subject) {
@@ -100,12 +101,16 @@ public final class AuthorizeFilter implements Filter {
                 && decision.evaluate(subject.withoutCaller()) == Ternary.UNKNOWN;
     }
 
-    /** If the token lacks only scopes, lists them so that the client can get another (RFC 6750 §3.1). */
-    private void askForScopes(FilterContext exchange, RequestSubject subject) {
+    private Set<String> neededScopes(FilterContext exchange, RequestSubject subject) {
         Identity identity = exchange.identity();
-        Set<String> needed = identity != null && TokenAuthenticator.isTokenIdentity(identity)
+        return identity != null && TokenAuthenticator.isTokenIdentity(identity)
                 ? decision.neededScopes(subject)
                 : Set.of();
+    }
+
+    /** If the token lacks only scopes, lists them so that the client can get another (RFC 6750 §3.1). */
+    private void askForScopes(FilterContext exchange, RequestSubject subject) {
+        Set<String> needed = neededScopes(exchange, subject);
         if (!needed.isEmpty()) {
             exchange.log().denialReason(DenialReason.INSUFFICIENT_SCOPE);
             AuthenticateFilter.sendChallenges(

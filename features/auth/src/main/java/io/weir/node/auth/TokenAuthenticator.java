@@ -21,7 +21,7 @@ import java.util.Set;
  * Authenticates bearer tokens (RFC 6750). A cached token costs one hash and two lookups, without allocation; a new one
  * is validated first.
  */
-final class TokenAuthenticator implements Authenticator {
+public final class TokenAuthenticator implements Authenticator {
     private static final String JWT = "jwt";
     private static final String INTROSPECTION = "introspection";
     private static final Object NOTHING = new Object();
@@ -117,7 +117,7 @@ final class TokenAuthenticator implements Authenticator {
     }
 
     /** Whether the identity comes from a bearer token. */
-    static boolean isTokenIdentity(Identity identity) {
+    public static boolean isTokenIdentity(Identity identity) {
         return identity.method().equals(JWT) || identity.method().equals(INTROSPECTION);
     }
 

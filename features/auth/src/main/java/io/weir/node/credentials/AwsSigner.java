@@ -1,11 +1,9 @@
 package io.weir.node.credentials;
 
 import io.weir.config.model.BackendCredentials;
-import io.weir.node.state.Secrets;
 import io.weir.node.state.UpstreamCredentials;
 import io.weir.protocol.http.Problem;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
@@ -14,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,7 +25,6 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.SignRequest;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
-import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
 import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
 /**
@@ -65,7 +64,7 @@ final class AwsSigner implements UpstreamCredentials {
     private static final Pattern NEEDS_ESCAPE = Pattern.compile("[^A-Za-z0-9._~!$&'()*+,;=:@/%-]+");
 
     private final BackendCredentials.Aws settings;
-    private final AwsCredentialsIdentity identity;
+    private final AwsIdentity identity;
     private final List<String> allowed;
     private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
 
@@ -86,20 +85,31 @@ final class AwsSigner implements UpstreamCredentials {
     }
 
     /** Blocks. */
-    AwsSigner(BackendCredentials.Aws settings, Secrets secrets) throws IOException {
+    AwsSigner(BackendCredentials.Aws settings, AwsIdentity identity) {
         this.settings = settings;
-        String id = CredentialsCompiler.line(settings.accessKeyId(), secrets);
-        String secret = CredentialsCompiler.line(settings.secretAccessKey(), secrets);
-        identity = settings.sessionToken().isEmpty()
-                ? AwsCredentialsIdentity.create(id, secret)
-                : AwsSessionCredentialsIdentity.create(
-                        id,
-                        secret,
-                        CredentialsCompiler.line(settings.sessionToken().get(), secrets));
+        this.identity = identity;
         allowed = Stream.concat(HARMLESS.stream(), settings.clientHeaders().stream())
                 .toList();
         // Loads the library here, and not on an event loop.
-        apply(new Head("GET", "/?a", List.of(new Header("Host", "localhost"))), ByteBuffer.allocate(0));
+        sign(
+                new Head("GET", "/?a", List.of(new Header("Host", "localhost"))),
+                ByteBuffer.allocate(0),
+                AwsCredentialsIdentity.create("id", "secret"));
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> prepare() {
+        return identity.prepare();
+    }
+
+    @Override
+    public boolean isAvailable() {
+        return identity.key() != null;
+    }
+
+    @Override
+    public Optional<Failure> failure() {
+        return identity.failure();
     }
 
     @Override
@@ -144,6 +154,11 @@ final class AwsSigner implements UpstreamCredentials {
 
     @Override
     public @Nullable Head apply(Head head, @Nullable ByteBuffer body) {
+        AwsCredentialsIdentity key = identity.key();
+        return key == null ? null : sign(head, body, key);
+    }
+
+    private @Nullable Head sign(Head head, @Nullable ByteBuffer body, AwsCredentialsIdentity key) {
         Target target = target(head.target());
         boolean s3 = settings.isS3();
         if (target == null || body == null && !s3) {
@@ -165,7 +180,7 @@ final class AwsSigner implements UpstreamCredentials {
                         name, new String(header.value().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
             }
         }
-        SignRequest.Builder<AwsCredentialsIdentity> signing = SignRequest.builder(identity)
+        SignRequest.Builder<AwsCredentialsIdentity> signing = SignRequest.builder(key)
                 .request(request.build())
                 .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, settings.service())
                 .putProperty(AwsV4HttpSigner.REGION_NAME, settings.region())
@@ -190,8 +205,8 @@ final class AwsSigner implements UpstreamCredentials {
         return new Head(head.method(), target == null ? head.target() : target.encoded(), withoutSignature(head))
                 .with(
                         "Authorization",
-                        "AWS4-HMAC-SHA256 <signature of " + settings.accessKeyId() + " for " + settings.service()
-                                + " in " + settings.region() + ">");
+                        "AWS4-HMAC-SHA256 <signature of " + identity.source() + " for " + settings.service() + " in "
+                                + settings.region() + ">");
     }
 
     private static List<Header> withoutSignature(Head head) {

@@ -4,8 +4,8 @@ import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ValueParsers;
+import io.weir.node.state.CoreModule;
 import io.weir.node.state.HttpCalls;
-import io.weir.node.state.NodeServices;
 import io.weir.node.state.SecretText;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.UpstreamCredentials;
@@ -24,17 +24,27 @@ public final class CredentialsCompiler {
     private CredentialsCompiler() {}
 
     /** @throws StagingException if a secret is missing or unusable; it never has the content */
-    static UpstreamCredentials compile(Upstream upstream, Secrets secrets, NodeServices services) {
+    static UpstreamCredentials compile(Upstream upstream, CoreModule.CoreGateway gateway) {
+        Secrets secrets = gateway.secrets();
         BackendCredentials model = upstream.credentials().orElseThrow();
         try {
             if (model instanceof BackendCredentials.Fixed fixed) {
                 return new FixedHeader(
                         fixed, fixed.value().prefix() + line(fixed.value().from(), secrets));
             } else if (model instanceof BackendCredentials.OAuth2 oauth2) {
-                TokenClient client = new TokenClient(oauth2, secrets, services.get(HttpCalls.class));
-                return new BearerToken(services.get(SharedTokens.class).of(oauth2), client);
+                TokenClient client = new TokenClient(oauth2, secrets, gateway.service(HttpCalls.class));
+                SharedTokens shared = gateway.service(SharedTokens.class);
+                return oauth2.isOfCaller()
+                        ? new ExchangedTokens(client, shared.workers, shared.clock)
+                        : new BearerToken(shared.of(oauth2), client);
             }
-            return new AwsSigner((BackendCredentials.Aws) model, secrets);
+            BackendCredentials.Aws aws = (BackendCredentials.Aws) model;
+            return new AwsSigner(
+                    aws,
+                    aws.key().isPresent()
+                            ? AwsIdentity.of(aws.key().get(), secrets)
+                            : gateway.lasting(AwsIdentity.Roles.class, AwsIdentity.Roles::new)
+                                    .of(aws.role().orElseThrow(), gateway.service(SharedTokens.class).workers));
         } catch (IOException | StagingException e) {
             throw new StagingException("upstream " + upstream.name() + ": credentials: " + e.getMessage());
         }

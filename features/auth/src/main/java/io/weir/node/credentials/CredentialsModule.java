@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class CredentialsModule implements NodeModule {
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        filters.credentials(upstream -> CredentialsCompiler.compile(upstream, gateway.secrets(), gateway.services()));
+        filters.credentials(upstream -> CredentialsCompiler.compile(upstream, gateway));
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class SharedTokens {
         List<Object> settings = List.of(
                 client.tokenUrl(),
                 client.clientId(),
-                client.secret(),
+                client.secret().map(Object::toString).orElse(""),
                 client.auth().map(auth -> auth.word()).orElse(""),
                 client.keyId().orElse(""),
                 String.join(" ", client.scopes()),
@@ -79,7 +79,10 @@ public final class SharedTokens {
                 client.trust().map(Object::toString).orElse(""),
                 client.timeout().toMillis());
         return DigestUtils.sha256Hex(
-                String.join("\n", settings.stream().map(Object::toString).toList()));
+                String.join("\n", settings.stream().map(Object::toString).toList())
+                        + client.exchange()
+                                .map(exchange -> "\n" + exchange.subjectToken() + exchange.type())
+                                .orElse(""));
     }
 
     /** Removes the entries of clients that the configuration no longer has. Nodes that still use one keep their copy. */

@@ -3,6 +3,7 @@ package io.weir.node.credentials;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.oauth2.sdk.AccessTokenResponse;
+import com.nimbusds.oauth2.sdk.AuthorizationGrant;
 import com.nimbusds.oauth2.sdk.ClientCredentialsGrant;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.oauth2.sdk.Scope;
@@ -16,9 +17,13 @@ import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.id.ClientID;
 import com.nimbusds.oauth2.sdk.token.AccessToken;
 import com.nimbusds.oauth2.sdk.token.AccessTokenType;
+import com.nimbusds.oauth2.sdk.token.TokenTypeURI;
+import com.nimbusds.oauth2.sdk.token.TypelessToken;
+import com.nimbusds.oauth2.sdk.tokenexchange.TokenExchangeGrant;
 import com.nimbusds.oauth2.sdk.util.JSONObjectUtils;
 import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.Credential;
+import io.weir.config.model.SecretRef;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
@@ -36,6 +41,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -50,7 +56,7 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
-/** Requests tokens with the client credentials grant (RFC 6749 §4.4). Failures quote nothing of a reply but its error code. Thread-safe. */
+/** Requests tokens with the client credentials grant (RFC 6749 §4.4), or by an exchange (RFC 8693). Failures quote nothing of a reply but its error code. Thread-safe. */
 final class TokenClient {
     private static final int MAX_REPLY_BYTES = 256 * 1024;
     /** For a reply without {@code expires_in}. */
@@ -65,6 +71,18 @@ final class TokenClient {
     private final String secret;
     private final @Nullable PrivateKey key;
 
+    /** Empty unless the gateway exchanges a token of its own. */
+    private final String ownToken;
+
+    /** The provider has replied, but does not accept the subject token for this upstream. */
+    static final class DeniedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DeniedException(String message) {
+            super(message);
+        }
+    }
+
     /** Blocks. */
     TokenClient(BackendCredentials.OAuth2 settings, Secrets secrets, HttpCalls calls) throws IOException {
         this.settings = settings;
@@ -72,13 +90,17 @@ final class TokenClient {
         trust = settings.trust()
                 .map(ref -> TlsContexts.trustedCertificates(ref, secrets))
                 .orElse(List.of());
-        secret = CredentialsCompiler.text(settings.secret(), secrets);
+        secret = settings.secret().isEmpty()
+                ? ""
+                : CredentialsCompiler.text(settings.secret().get(), secrets);
+        Optional<SecretRef> subject = settings.exchange().flatMap(BackendCredentials.TokenExchange::subjectToken);
+        ownToken = subject.isEmpty() ? "" : CredentialsCompiler.line(subject.get(), secrets);
         try {
-            key = settings.auth().isPresent() ? null : privateKey(secret);
-            authentication();
+            key = settings.auth().isPresent() || secret.isEmpty() ? null : privateKey(secret);
+            builder(grant("unused"));
         } catch (IOException | JOSEException | RuntimeException mayQuoteTheKey) {
             throw new IOException(
-                    settings.secret()
+                    settings.secret().orElseThrow()
                             + " is not a usable private key (expected unencrypted PEM: RSA of 2048 bits or more, P-256, P-384 or P-521)");
         }
     }
@@ -103,8 +125,13 @@ final class TokenClient {
 
     /** May sign with a private key, so it is not for event loops. */
     CompletionStage<SharedToken.Issued> fetch() {
+        return exchange(ownToken);
+    }
+
+    /** As {@link #fetch}. Without a subject token it uses the client credentials grant. */
+    CompletionStage<SharedToken.Issued> exchange(String subjectToken) {
         try {
-            return calls.send(request()).handle((reply, failure) -> {
+            return calls.send(request(subjectToken)).handle((reply, failure) -> {
                 if (failure != null) {
                     throw failed(describe(Failures.unwrap(failure)));
                 }
@@ -115,8 +142,33 @@ final class TokenClient {
         }
     }
 
-    private HttpCalls.Call request() throws JOSEException {
-        TokenRequest.Builder builder = new TokenRequest.Builder(url(), authentication(), new ClientCredentialsGrant());
+    private TokenRequest.Builder builder(AuthorizationGrant grant) throws JOSEException {
+        if (!secret.isEmpty()) {
+            return new TokenRequest.Builder(url(), authentication(), grant);
+        }
+        return settings.clientId().isEmpty()
+                ? new TokenRequest.Builder(url(), grant)
+                : new TokenRequest.Builder(url(), new ClientID(settings.clientId()), grant);
+    }
+
+    private AuthorizationGrant grant(String subjectToken) {
+        try {
+            return settings.exchange().isEmpty()
+                    ? new ClientCredentialsGrant()
+                    : new TokenExchangeGrant(
+                            new TypelessToken(subjectToken),
+                            TokenTypeURI.parse(settings.exchange().get().type()),
+                            null,
+                            null,
+                            TokenTypeURI.ACCESS_TOKEN,
+                            null);
+        } catch (ParseException e) {
+            throw new IllegalStateException("the reader allows only known types", e);
+        }
+    }
+
+    private HttpCalls.Call request(String subjectToken) throws JOSEException {
+        TokenRequest.Builder builder = builder(grant(subjectToken));
         if (!settings.scopes().isEmpty()) {
             builder.scope(new Scope(settings.scopes().toArray(String[]::new)));
         }
@@ -166,9 +218,16 @@ final class TokenClient {
                             && ERROR_CODE.matcher(error).matches()
                     ? " " + error
                     : "";
-            throw failed("returned " + reply.status() + code);
+            String what = "returned " + reply.status() + code;
+            // RFC 8693 §2.2.2 has invalid_request for a subject token that is not accepted.
+            throw code.matches(" (invalid_(request|grant|token)|access_denied)")
+                    ? new CompletionException(new DeniedException(url() + " " + what))
+                    : failed(what);
         }
-        json.putIfAbsent("token_type", "Bearer"); // required, but some providers omit it
+        // The type is required, but some providers omit it, and Apigee calls it BearerToken.
+        if (json.get("token_type") == null || "BearerToken".equalsIgnoreCase(json.getAsString("token_type"))) {
+            json.put("token_type", "Bearer");
+        }
         json.keySet().retainAll(List.of("access_token", "token_type", "expires_in"));
         json.remove("expires_in", null);
         AccessToken token;

@@ -48,12 +48,15 @@ final class DocumentFilter implements Filter {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.put("issuer", endpoint.issuer());
         document.put("token_endpoint", endpoint.url(tokenPath(endpoint, route)));
+        // RFC 8414 does not require it, but the official MCP clients do. The token endpoint rejects the GET of a
+        // browser.
+        document.put("authorization_endpoint", endpoint.url(tokenPath(endpoint, route)));
         document.put("jwks_uri", endpoint.url(keySetPath(endpoint)));
         document.putArray("grant_types_supported").add("client_credentials");
         document.putArray("token_endpoint_auth_methods_supported")
                 .add("client_secret_basic")
                 .add("client_secret_post");
-        // Required, and must not be empty (§3.2), though there is no authorization endpoint.
+        // Required, and must not be empty (§3.2), though no user can log in.
         document.putArray("response_types_supported").add("none");
         return document;
     }

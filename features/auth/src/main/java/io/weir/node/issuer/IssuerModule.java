@@ -33,8 +33,6 @@ public final class IssuerModule implements NodeModule {
                         TokenEndpoint::read,
                         Rule.TARGET)
                 .about("Issues OAuth 2 tokens for the API keys of consumers.")
-                .about("Issues OAuth 2 tokens for the API keys of consumers.")
-                .about("Issues OAuth 2 tokens for the API keys of consumers.")
                 .checkRoutes(IssuerModule::check)
                 .usesNothing());
     }

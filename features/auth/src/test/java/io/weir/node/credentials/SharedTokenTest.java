@@ -31,14 +31,15 @@ final class SharedTokenTest {
     private static final BackendCredentials.OAuth2 CLIENT = new BackendCredentials.OAuth2(
             URI.create("https://idp.example/token"),
             "weir",
-            new SecretRef(SecretRef.Kind.ENV, "S"),
+            Optional.of(new SecretRef(SecretRef.Kind.ENV, "S")),
             Optional.empty(),
             Optional.empty(),
             List.of(),
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            Duration.ofSeconds(5));
+            Duration.ofSeconds(5),
+            Optional.empty());
 
     private final FakeTokenLog log = new FakeTokenLog();
     private final Queue<Runnable> work = new ArrayDeque<>();

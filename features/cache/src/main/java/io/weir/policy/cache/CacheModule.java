@@ -27,8 +27,6 @@ public final class CacheModule implements PolicyModule {
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
                 .about("Stores responses and serves them to later requests, on all nodes.")
-                .about("Stores responses and serves them to later requests, on all nodes.")
-                .about("Stores responses and serves them to later requests, on all nodes.")
                 .needsConsumer(CachePolicy::consumer)
                 .checkRoutes(CachePolicyReader::checkKey)
                 .uses((policy, uses) -> uses.at(Stage.CACHE).writes(Use.Part.RECIPIENT)));

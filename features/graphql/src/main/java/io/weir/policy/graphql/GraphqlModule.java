@@ -20,8 +20,6 @@ public final class GraphqlModule implements PolicyModule {
                         Rule.ONLY_LIMITS,
                         Rule.ONCE_PER_ROUTE)
                 .about("Limits the depth and the cost of GraphQL queries.")
-                .about("Limits the depth and the cost of GraphQL queries.")
-                .about("Limits the depth and the cost of GraphQL queries.")
                 // It rejects what it cannot read, so no encoding hides a query from it.
                 .usesNothing());
     }

@@ -21,8 +21,6 @@ public final class GrpcModule implements PolicyModule {
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.CALLS_GRPC)
                         .about("Lets clients call gRPC backends with JSON.")
-                        .about("Lets clients call gRPC backends with JSON.")
-                        .about("Lets clients call gRPC backends with JSON.")
                         .uses((policy, uses) -> uses.at(Stage.TRANSCODE).writes(Use.Part.BODY_FORMAT)),
                 PolicyKind.of(
                                 "grpc-web",
@@ -31,8 +29,6 @@ public final class GrpcModule implements PolicyModule {
                                 GrpcPolicyReader::web,
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.CALLS_GRPC)
-                        .about("Accepts gRPC-Web for gRPC backends.")
-                        .about("Accepts gRPC-Web for gRPC backends.")
                         .about("Accepts gRPC-Web for gRPC backends.")
                         .uses((policy, uses) -> uses.at(Stage.GRPC_WEB_BODY).writes(Use.Part.BODY_FORMAT)));
     }

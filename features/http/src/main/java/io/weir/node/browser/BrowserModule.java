@@ -20,8 +20,6 @@ public final class BrowserModule implements CoreModule {
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.OPENS)
                         .about("Allows the pages of other origins to read responses.")
-                        .about("Allows the pages of other origins to read responses.")
-                        .about("Allows the pages of other origins to read responses.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "csrf",
@@ -31,8 +29,6 @@ public final class BrowserModule implements CoreModule {
                                 Rule.GUARDS,
                                 Rule.ONLY_LIMITS)
                         .about("Rejects requests that the pages of other origins have forged.")
-                        .about("Rejects requests that the pages of other origins have forged.")
-                        .about("Rejects requests that the pages of other origins have forged.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "security-headers",
@@ -40,8 +36,6 @@ public final class BrowserModule implements CoreModule {
                                 "a mapping such as { frames: same-origin }, or {}",
                                 SecurityHeadersReader::read,
                                 Rule.ONCE_PER_ROUTE)
-                        .about("Sends security headers to browsers.")
-                        .about("Sends security headers to browsers.")
                         .about("Sends security headers to browsers.")
                         .usesNothing());
     }

@@ -22,8 +22,6 @@ public final class CompressionModule implements CoreModule {
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.VARIES_RESPONSES)
                         .about("Compresses responses.")
-                        .about("Compresses responses.")
-                        .about("Compresses responses.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "decompress",
@@ -31,8 +29,6 @@ public final class CompressionModule implements CoreModule {
                                 "a mapping, {} with the defaults",
                                 CodingPolicyReader::decompress,
                                 Rule.ONCE_PER_ROUTE)
-                        .about("Decodes compressed request bodies.")
-                        .about("Decodes compressed request bodies.")
                         .about("Decodes compressed request bodies.")
                         .uses((policy, uses) -> uses.at(Stage.DECOMPRESS).writes(Use.Part.BODY_FORMAT)));
     }

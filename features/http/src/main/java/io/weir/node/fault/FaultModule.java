@@ -12,8 +12,6 @@ public final class FaultModule implements PolicyModule {
         return List.of(PolicyKind.of(
                         "fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read)
                 .about("Delays or fails requests, for tests.")
-                .about("Delays or fails requests, for tests.")
-                .about("Delays or fails requests, for tests.")
                 .usesNothing());
     }
 

@@ -22,8 +22,6 @@ public final class ProtectionModule implements CoreModule {
                                 Rule.ONLY_LIMITS,
                                 Rule.ONCE_PER_ROUTE)
                         .about("Redirects plain HTTP requests to HTTPS.")
-                        .about("Redirects plain HTTP requests to HTTPS.")
-                        .about("Redirects plain HTTP requests to HTTPS.")
                         .usesNothing(),
                 PolicyKind.of(
                                 "hsts",
@@ -31,8 +29,6 @@ public final class ProtectionModule implements CoreModule {
                                 "a mapping such as { max-age: 365d }",
                                 HttpsPolicyReader::hsts,
                                 Rule.ONCE_PER_ROUTE)
-                        .about("Tells browsers to use only HTTPS.")
-                        .about("Tells browsers to use only HTTPS.")
                         .about("Tells browsers to use only HTTPS.")
                         .usesNothing(),
                 AddressPolicyReader.KIND.usesNothing(),
@@ -43,8 +39,6 @@ public final class ProtectionModule implements CoreModule {
                                 RequestLimitsReader::read,
                                 Rule.GUARDS,
                                 Rule.ONLY_LIMITS)
-                        .about("Limits the size and the type of requests.")
-                        .about("Limits the size and the type of requests.")
                         .about("Limits the size and the type of requests.")
                         .usesNothing());
     }

@@ -19,8 +19,6 @@ public final class NginxHeadersModule implements PolicyModule {
                         NginxHeadersReader::read,
                         Rule.ONCE_PER_ROUTE)
                 .about("Sets `X-Real-IP` and the other headers that ingress-nginx sends.")
-                .about("Sets `X-Real-IP` and the other headers that ingress-nginx sends.")
-                .about("Sets `X-Real-IP` and the other headers that ingress-nginx sends.")
                 .uses((policy, uses) -> uses.at(Stage.SANITIZE)
                         .writes(
                                 Use.Part.HEADER,

@@ -19,8 +19,6 @@ public final class WebSocketModule implements PolicyModule {
                         (policy, route) -> {},
                         Set.of(Rule.GUARDS, Rule.ONLY_LIMITS, Rule.ONCE_PER_ROUTE))
                 .about("Limits WebSockets. With `false`, requests to open one get 403.")
-                .about("Limits WebSockets. With `false`, requests to open one get 403.")
-                .about("Limits WebSockets. With `false`, requests to open one get 403.")
                 .usesNothing());
     }
 

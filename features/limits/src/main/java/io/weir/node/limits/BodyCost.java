@@ -1,7 +1,7 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
-import io.weir.node.limits.decide.JsonNumberScanner;
+import io.weir.node.limits.decide.JsonScanner;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
@@ -15,19 +15,19 @@ import java.util.stream.Stream;
 final class BodyCost implements ResponseTranslation {
 
     private final Policy.Cost cost;
-    private final JsonNumberScanner scanner;
+    private final JsonScanner scanner;
     private final LongConsumer onCost;
     private boolean events;
 
     /** @param onCost gets the whole cost so far, before the client sees the part that states it */
-    BodyCost(Policy.Cost cost, JsonNumberScanner.Pointers pointers, LongConsumer onCost) {
+    BodyCost(Policy.Cost cost, JsonScanner.Pointers pointers, LongConsumer onCost) {
         this.cost = cost;
-        this.scanner = new JsonNumberScanner(pointers);
+        this.scanner = new JsonScanner(pointers);
         this.onCost = onCost;
     }
 
-    static JsonNumberScanner.Pointers pointers(Policy.Cost cost) {
-        return new JsonNumberScanner.Pointers(
+    static JsonScanner.Pointers pointers(Policy.Cost cost) {
+        return new JsonScanner.Pointers(
                 Stream.concat(cost.responseJson().stream().flatMap(List::stream), cost.totals().stream())
                         .toList());
     }

@@ -134,7 +134,7 @@ public final class LimitResource implements AdminExtension {
     private static byte[] keyPart(RequestKey key, String text, List<Consumer> consumers) {
         byte[] plain = text.getBytes(StandardCharsets.UTF_8);
         return switch (key.kind()) {
-            case HEADER, COOKIE, QUERY, PATH, CLAIM, ROUTE, MCP_METHOD, MCP_TOOL -> plain;
+            case HEADER, COOKIE, QUERY, PATH, CLAIM, GROUP, METADATA, ROUTE, MCP_METHOD, MCP_TOOL -> plain;
             case ALL -> RequestKey.EVERYTHING.getBytes(StandardCharsets.UTF_8);
             case ADDRESS ->
                 address(text)

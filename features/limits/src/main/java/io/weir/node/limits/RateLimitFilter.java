@@ -2,7 +2,7 @@ package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
-import io.weir.node.limits.decide.JsonNumberScanner;
+import io.weir.node.limits.decide.JsonScanner;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.Limiter;
@@ -85,6 +85,10 @@ public final class RateLimitFilter implements Filter {
     /** Counts only that quota. It runs when the request has turned out to be new. */
     RateLimitFilter after(Replaying policy) {
         return new RateLimitFilter(keys, terms.only(false, false), policy, terms.only(false, true));
+    }
+
+    RateLimitFilter withoutQuota() {
+        return new RateLimitFilter(keys, terms.only(true, false), null, null);
     }
 
     private CompiledRateLimit termsOf(FilterContext exchange) {
@@ -380,7 +384,7 @@ public final class RateLimitFilter implements Filter {
         private final Limiters limiters;
         private final boolean shadow;
         private final Policy.Cost cost;
-        private final JsonNumberScanner.Pointers costPointers;
+        private final JsonScanner.Pointers costPointers;
         private final @Nullable HeaderName costHeader;
 
         /** The bucket comes first, so that requests which it denies do not use the quota. */

@@ -11,12 +11,15 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.quotas.FormerQuotas;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.McpRound;
 import io.weir.node.state.Replaying;
 import io.weir.node.state.Thresholds;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Stage;
 import io.weir.protocol.admin.LimitView;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** The policy {@code rate-limit}. */
 public final class RateLimitModule implements NodeModule {
@@ -62,16 +66,45 @@ public final class RateLimitModule implements NodeModule {
                 Stage.RATE_LIMIT,
                 Policy.RateLimit.class,
                 Comparator.comparing(RateLimitModule::hasQuota),
-                (policy, route) -> replaying(policy, route)
-                        .map(other -> whole.apply(policy, route).before(other))
-                        .orElseGet(() -> whole.apply(policy, route)));
+                (policy, route) -> oncePerCall(
+                        policy,
+                        route,
+                        replaying(policy, route)
+                                .map(other -> whole.apply(policy, route).before(other))
+                                .orElseGet(() -> whole.apply(policy, route))));
         filters.withRoute(Stage.QUOTA_OF_NEW, Policy.RateLimit.class, (policy, route) -> replaying(policy, route)
-                .<Filter>map(other -> whole.apply(policy, route).after(other))
+                .<Filter>map(other ->
+                        oncePerCall(policy, route, whole.apply(policy, route).after(other)))
                 .orElse(NO_FILTER));
     }
 
-    private static boolean hasQuota(Policy.RateLimit limit) {
+    public static boolean hasQuota(Policy.RateLimit limit) {
         return limit.withPlanLimits().anyMatch(own -> own.allowance().quota().isPresent());
+    }
+
+    private static Filter oncePerCall(Policy.RateLimit limit, CoreRoute route, RateLimitFilter filter) {
+        boolean readsMcp = route.description().allPolicies().stream()
+                .anyMatch(other -> PolicyKind.of(other).has(PolicyKind.Rule.READS_MCP));
+        return readsMcp && hasQuota(limit) ? new OncePerCall(filter, filter.withoutQuota()) : filter;
+    }
+
+    /** The later rounds of an MCP call use the rate, but not the quota. */
+    private record OncePerCall(RateLimitFilter first, RateLimitFilter later) implements Filter {
+        @Override
+        public String phase() {
+            return first.phase();
+        }
+
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            McpRound round = CoreContext.of(exchange).attached(McpRound.class);
+            return (round != null && round.counted ? later : first).onRequest(exchange);
+        }
+
+        @Override
+        public Outcome explain(FilterContext exchange, Consumer<String> note) {
+            return first.explain(exchange, note);
+        }
     }
 
     /** The policy of the route whose replays must not use this quota. */

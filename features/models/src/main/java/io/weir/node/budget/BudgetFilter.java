@@ -1,6 +1,5 @@
 package io.weir.node.budget;
 
-import io.weir.node.limits.CombinedKey;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelBodies;
 import io.weir.node.models.ModelRequest;
@@ -10,22 +9,20 @@ import io.weir.node.state.CoreModule;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.McpCall;
+import io.weir.node.state.McpRound;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
 import io.weir.policy.api.ClusterState;
-import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.admin.Money;
 import io.weir.protocol.http.Problem;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reserves the most that a request can cost before it is forwarded. Its {@link Bill} settles that afterwards. A dry run only looks at the sum. */
@@ -47,6 +44,9 @@ final class BudgetFilter implements Filter {
     private final BudgetCounters counters;
     private final @Nullable Thresholds thresholds;
 
+    /** With a space before it; empty if it has no name. */
+    private final String currency;
+
     BudgetFilter(BudgetPolicy policy, BudgetPolicy terms, CoreModule.CoreRoute route, CoreModule.CoreGateway gateway) {
         byte[] routeKey = route.key();
         others = Operations.of(route.description());
@@ -57,11 +57,7 @@ final class BudgetFilter implements Filter {
         bodies = new ModelBodies(terms.maxBody(), gateway);
         counters = gateway.service(BudgetCounters.class);
         thresholds = Thresholds.of(gateway, "budget", policy.keys()).orElse(null);
-    }
-
-    /** The key of {@link ClusterState}. */
-    static String key(byte[] combined) {
-        return new String(combined, StandardCharsets.ISO_8859_1);
+        currency = (" " + gateway.configuration().defaults().currency()).stripTrailing();
     }
 
     @Override
@@ -79,75 +75,81 @@ final class BudgetFilter implements Filter {
                     : onTool(exchange, call.tool());
         }
         ModelApi api = ModelApi.of(exchange.request());
+        if ((api == null || api.isOptional()) && others.has(exchange)) {
+            return Outcome.CONTINUE;
+        }
         if (api == null) {
-            return others.has(exchange)
-                    ? Outcome.CONTINUE
-                    : deny(
-                            exchange,
-                            NO_PRICE.withDetail("A budget cannot count this operation, and it is not in "
-                                    + Operations.FIELD + "."));
+            return deny(
+                    exchange,
+                    NO_PRICE.withDetail(
+                            "A budget cannot count this operation, and it is not in " + Operations.FIELD + "."));
         }
         if (api.isFree() || DryRun.isReplay(exchange)) {
             return Outcome.CONTINUE;
         }
-        return bodies.read(exchange, request -> onModel(exchange, api, request));
+        return bodies.read(exchange, api, request -> onModel(exchange, request));
     }
 
     private Outcome onTool(CoreContext exchange, String tool) {
         Long price = terms.tools().find(tool);
         if (price == null) {
-            return deny(exchange, NO_PRICE.withDetail("The budget has no price for this tool."));
+            return deny(exchange, NO_PRICE.withDetail("The budget has no price for this tool in tools."));
         }
         return price == 0
                 ? Outcome.CONTINUE
-                : reserve(exchange, bill(exchange, null, Spending.TOOL + tool), price, any -> price);
+                : reserve(exchange, bill(exchange, null, Spending.TOOL + tool), price, null);
     }
 
-    private Outcome onModel(CoreContext exchange, ModelApi api, ModelRequest request)
-            throws ModelRequest.InvalidException {
-        Price price = terms.prices().find(request.model());
+    private Outcome onModel(CoreContext exchange, ModelRequest request) throws ModelRequest.InvalidException {
+        String model = request.model();
+        Price price = terms.priceOf(model);
         if (price == null) {
             return deny(
-                    exchange, NO_PRICE.withDetail("The budget has no price for the model " + request.model() + "."));
+                    exchange, NO_PRICE.withDetail("The budget has no price for the model " + model + " in prices."));
         }
-        CostBound bound = CostBound.of(api, request, price);
+        CostBound bound;
+        try {
+            bound = CostBound.of(request, price);
+        } catch (CostBound.NoPriceException e) {
+            return deny(
+                    exchange,
+                    NO_PRICE.withDetail(
+                            "For this operation, the price of the model " + model + " needs " + e.getMessage() + "."));
+        }
         for (String feature : bound.unbounded()) {
             if (!terms.allows(feature)) {
                 return deny(
                         exchange,
-                        UNBOUNDED.withDetail("It uses \"" + feature + "\", which the budget does not allow"
-                                + (CostBound.isHiddenInput(feature) ? " for a model without max-input." : ".")));
+                        UNBOUNDED.withDetail("It uses \"" + feature + "\". To allow that, the budget needs "
+                                + CostBound.remedy(feature) + "."));
             }
         }
-        Bill bill = bill(exchange, api, request.model());
+        Bill bill = bill(exchange, request, model);
         bill.hidesUsage |= bound.request().asksForUsage() && !request.asksForUsage();
+        bill.showsCost &= terms.responseHeaders();
+        bill.writtenLimit = Math.max(bill.writtenLimit, bound.writtenLimit());
         ModelBodies.replace(exchange, bound.request());
-        return reserve(exchange, bill, bound.amount(), price::of);
+        return reserve(
+                exchange,
+                bill,
+                bound.amount(),
+                bound.isFixed() ? null : usage -> Charge.of(usage, model, price, terms));
     }
 
     /** The one that earlier budgets have begun for this provider, or a new one. */
-    private Bill bill(CoreContext exchange, @Nullable ModelApi api, String subject) {
+    private Bill bill(CoreContext exchange, @Nullable ModelRequest request, String subject) {
         Bill earlier = exchange.attached(Bill.class);
         if (earlier != null && earlier.enter(policy.name())) {
             return earlier;
         }
-        Bill bill = new Bill(exchange, counters, api, subject);
+        Bill bill = new Bill(exchange, counters, request, subject);
         bill.enter(policy.name());
         if (earlier != null) {
             earlier.end();
-        } else if (api == null) {
-            exchange.onUpstreamHead(head -> {
-                if (head.status() < 300) {
-                    bill.settle(Price.Tokens.NONE);
-                } else {
-                    bill.onError(head.status());
-                }
-            });
+        } else if (request == null) {
+            watchTool(exchange, bill);
         } else {
-            exchange.meterResponse(() -> {
-                Bill current = Objects.requireNonNull(exchange.attached(Bill.class));
-                return new UsageMeter(current, api, current.hidesUsage);
-            });
+            exchange.meterResponse(() -> new UsageMeter(Objects.requireNonNull(exchange.attached(Bill.class))));
         }
         exchange.attach(bill);
         exchange.onEnd(bill::end);
@@ -155,10 +157,28 @@ final class BudgetFilter implements Filter {
         return bill;
     }
 
-    private Outcome reserve(CoreContext exchange, Bill bill, long amount, ToLongFunction<Price.Tokens> cost) {
-        ConsumerPlan consumer = exchange.consumer();
-        long ceiling = policy.amountOf(consumer == null ? "" : consumer.plan());
-        String key = key(CombinedKey.of(keys, exchange));
+    /** A question to the user costs nothing, because the client then repeats the call. */
+    private static void watchTool(CoreContext exchange, Bill bill) {
+        McpRound round = exchange.attached(McpRound.class);
+        exchange.onUpstreamHead(head -> {
+            bill.onStatus(head.status());
+            if (round == null) {
+                bill.end();
+            }
+        });
+        if (round != null) {
+            round.onQuestion(() -> {
+                bill.cancel();
+                return CompletableFuture.completedFuture(true);
+            });
+        }
+    }
+
+    /** @param cost null if the amount is the cost */
+    private Outcome reserve(CoreContext exchange, Bill bill, long amount, @Nullable Function<Usage, Charge> cost) {
+        BudgetKey whose = BudgetKey.ofRequest(policy.keys(), keys, exchange);
+        long ceiling = policy.amountOf(whose.text(), whose.plan());
+        String key = whose.id();
         Instant end = policy.periodEnd(Instant.now());
         DryRun dry = DryRun.of(exchange);
         if (dry != null) {
@@ -166,7 +186,8 @@ final class BudgetFilter implements Filter {
                     ? Outcome.CONTINUE
                     : exchange.await(state.sum(key, end), sum -> {
                         long left = Math.max(0, ceiling + sum.added() - Math.max(sum.taken(), sum.settled()));
-                        dry.note("would reserve " + Money.text(amount) + "; " + Money.text(left) + " left");
+                        dry.note("would reserve " + Money.text(amount) + currency
+                                + (ceiling == BudgetPolicy.UNLIMITED ? "" : "; " + Money.text(left) + " left"));
                         return amount <= left ? Outcome.CONTINUE : reject(exchange, amount, ceiling, sum, end);
                     });
         }
@@ -193,22 +214,30 @@ final class BudgetFilter implements Filter {
                             if (subject != null) {
                                 report(subject, sum, ceiling, amount, end);
                             }
+                            if (Budgets.isUsedUp(ceiling + sum.added(), sum, amount)) {
+                                counters.notices.onRejected(policy.name(), whose, amount, end);
+                            }
                             return reject(exchange, amount, ceiling, sum, end);
                         }));
     }
 
-    /** A budget is rarely spent to the last millionth. From 80 % on, it is used up when {@code needed} does not fit. */
     private void report(Thresholds.Subject subject, ClusterState.Sum sum, long ceiling, long needed, Instant end) {
         long limit = ceiling + sum.added();
         if (thresholds != null && limit > 0 && sum.settled() >= limit * Thresholds.WARNING) {
             thresholds.reached(new Thresholds.Use(
-                    "budget", policy.name(), subject, sum.settled(), limit, needed > limit - sum.settled(), end));
+                    "budget",
+                    policy.name(),
+                    subject,
+                    sum.settled(),
+                    limit,
+                    Budgets.isUsedUp(limit, sum.settled(), needed),
+                    end));
         }
     }
 
     private Outcome reject(CoreContext exchange, long amount, long ceiling, ClusterState.Sum sum, Instant end) {
         long left = Math.max(0, ceiling + sum.added() - sum.settled());
-        String detail = "The request can cost " + Money.text(amount) + ", and " + Money.text(left)
+        String detail = "The request can cost " + Money.text(amount) + currency + ", and " + Money.text(left) + currency
                 + " are unspent in the budget " + policy.name();
         if (amount <= left) {
             exchange.response().addHeader("Retry-After", "1");

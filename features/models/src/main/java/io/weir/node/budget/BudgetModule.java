@@ -13,8 +13,10 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.models.ModelErrors;
 import io.weir.node.models.ModelsPolicy;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
+import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -47,8 +49,6 @@ public final class BudgetModule implements NodeModule {
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
                 .about("Caps the spending on model APIs and tools.")
-                .about("Caps the spending on model APIs and tools.")
-                .about("Caps the spending on model APIs and tools.")
                 .checkRoutes(BudgetModule::check)
                 .uses((policy, uses) -> uses.at(Stage.BUDGET).judges(policy.keys())));
     }
@@ -66,7 +66,7 @@ public final class BudgetModule implements NodeModule {
                 .flatMap(other -> ((ModelsPolicy) other).routes().values().values().stream())
                 .flatMap(List::stream)
                 .flatMap(provider -> provider.model().stream())
-                .filter(model -> policy.prices().find(model) == null)
+                .filter(model -> !model.endsWith("*") && !policy.hasPrice(model))
                 .distinct()
                 .sorted()
                 .forEach(model -> route.mistake(
@@ -74,9 +74,24 @@ public final class BudgetModule implements NodeModule {
                         "a price for each model of a provider"));
     }
 
-    /** A budget with the key {@code key: route} alone is usually meant as one ceiling. */
     @Override
     public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
+        List<String> warnings = new ArrayList<>(ofRouteKeys(routes));
+        for (Policy policy : config.policies()) {
+            if (policy instanceof BudgetPolicy budget) {
+                new TreeMap<>(budget.prices().values()).forEach((model, price) -> {
+                    if (price.limits().ofPattern() && price.limits().maxInput() > 0) {
+                        warnings.add("the budget \"" + budget.name() + "\" has one max-input for all models " + model
+                                + ", so files and images for one with a larger context can exceed it; name each model");
+                    }
+                });
+            }
+        }
+        return warnings;
+    }
+
+    /** A budget with the key {@code key: route} alone is usually meant as one ceiling. */
+    private static List<String> ofRouteKeys(List<RouteDescription> routes) {
         Map<String, List<String>> users = new TreeMap<>();
         for (RouteDescription route : routes) {
             for (Policy policy : route.allPolicies()) {
@@ -154,7 +169,11 @@ public final class BudgetModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         Budgets budgets = new Budgets(admin.get(PolicyStates.class), InstantSource.system());
-        admin.add(new BudgetResource(admin.config(), budgets, admin.get(StoredConsumers.class)));
+        BudgetDirectory directory = new BudgetDirectory(admin.config(), admin.get(StoredConsumers.class));
+        BudgetStatus status = new BudgetStatus(
+                directory, budgets, admin.get(BudgetCounters.class).notices, admin.get(NodeCalls.class));
+        admin.add(new BudgetResource(directory, budgets, status, admin.get(SpendReports.class), admin.blocking()));
+        admin.status().add("budgets", status::findings);
         admin.changes().addCounts((consumer, config) -> {
             String plan = consumer.plan().orElse("");
             byte[] key = consumer.key().getBytes(StandardCharsets.UTF_8);

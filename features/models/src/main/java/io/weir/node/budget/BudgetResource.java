@@ -1,7 +1,5 @@
 package io.weir.node.budget;
 
-import io.weir.config.model.Consumer;
-import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
@@ -13,10 +11,9 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigProblems;
-import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.JsonBody;
-import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.limits.LimitResource;
+import io.weir.node.usage.SpendReports;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.admin.Money;
 import io.weir.protocol.admin.SpendReport;
 import java.util.List;
@@ -24,27 +21,33 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/budgets}: what is left for a key, and top-ups. */
+/** {@code /v1/budgets}: all budgets, what is left for a key, and top-ups. */
 final class BudgetResource implements AdminExtension {
     private static final String KEY = "a consumer, an address, … depending on the policy's key";
 
-    private final ConfigService config;
+    private final BudgetDirectory directory;
     private final Budgets budgets;
-    private final StoredConsumers stored;
+    private final BudgetStatus status;
+    private final SpendReports spending;
+    private final Executor blocking;
 
-    BudgetResource(ConfigService config, Budgets budgets, StoredConsumers stored) {
-        this.config = config;
+    BudgetResource(
+            BudgetDirectory directory, Budgets budgets, BudgetStatus status, SpendReports spending, Executor blocking) {
+        this.directory = directory;
         this.budgets = budgets;
-        this.stored = stored;
+        this.status = status;
+        this.spending = spending;
+        this.blocking = blocking;
     }
 
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
-        routes.add("GET", "/v1/budgets", AdminRole.VIEWER, "what one key has spent of its budgets", this::get)
+        routes.add("GET", "/v1/budgets", AdminRole.VIEWER, "all budgets with their use, or those of one key", this::get)
                 .addWithBody(
                         "POST",
                         "/v1/budgets/{policy}/top-ups",
@@ -55,17 +58,38 @@ final class BudgetResource implements AdminExtension {
 
     private CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery("policy", "key");
-        String key = call.requiredQuery("key", KEY);
-        List<BudgetPolicy> policies = call.query("policy")
-                .map(name -> List.of(named(name, key)))
-                .orElseGet(() -> all(key).filter(policy -> policy.keys().equals(RequestKey.BY_CONSUMER))
-                        .toList());
-        List<CompletableFuture<SpendReport.Budget>> views = policies.stream()
-                .map(policy -> view(policy, key).toCompletableFuture())
+        Optional<String> name = call.query("policy");
+        Optional<String> key = call.query("key");
+        ConfigProblems.requireLive(directory.config());
+        if (key.isEmpty()) {
+            name.filter(one -> !one.equals(Plan.POLICY)).ifPresent(one -> named(one, ""));
+            return new BudgetList(directory, budgets, status, spending)
+                    .list(one -> name.orElse(one).equals(one), blocking)
+                    .thenCompose(AdminResponses::ok);
+        }
+        List<CompletableFuture<SpendReport.Budget>> views = name.map(
+                        one -> Stream.of(view(named(one, key.get()), key.get())))
+                .orElseGet(() -> ofConsumer(key.get()))
+                .map(CompletionStage::toCompletableFuture)
                 .toList();
         return CompletableFuture.allOf(views.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(done -> AdminResponses.ok(new SpendReport.Budgets(
-                        views.stream().map(CompletableFuture::join).toList())));
+                .thenCompose(done -> status.ofAllNodes())
+                .thenCompose(notices -> AdminResponses.ok(new SpendReport.Budgets(
+                        views.stream().map(view -> notices.judge(view.join())).toList(),
+                        views.size(),
+                        directory.live().defaults().currency())));
+    }
+
+    /** Its own budgets, and those of its team. */
+    private Stream<CompletionStage<SpendReport.Budget>> ofConsumer(String name) {
+        Optional<ConsumerPlan> consumer = directory.consumer(name).map(ConsumerPlan::of);
+        return all(name)
+                .flatMap(policy -> policy.keys().equals(RequestKey.BY_CONSUMER)
+                        ? Stream.of(view(policy, name))
+                        : consumer
+                                .flatMap(one -> BudgetKey.ofConsumer(policy.keys(), one))
+                                .map(key -> budgets.view(policy, key, 1))
+                                .stream());
     }
 
     private CompletionStage<HttpResponse> topUp(AdminRequest call, ActorSystem<?> system) {
@@ -81,7 +105,12 @@ final class BudgetResource implements AdminExtension {
             String id = body.optional("id", 200, "an id of the payment")
                     .orElseGet(() -> UUID.randomUUID().toString());
             boolean secret = policy.keys().stream().anyMatch(RequestKey::mayBeSecret);
-            return budgets.topUp(policy, LimitResource.limitKey(policy.keys(), key, consumers(key)), amount, id)
+            BudgetKey whose = directory.key(policy, key);
+            if (policy.amountOf(whose.text(), whose.plan()) == BudgetPolicy.UNLIMITED) {
+                throw AdminException.badRequest(
+                        "key", "This key has no ceiling in the budget " + policy.name() + ".", "a key with an amount");
+            }
+            return budgets.topUp(policy, whose, amount, id)
                     .exceptionally(failure -> {
                         throw AdminException.notStored(
                                 "Repeat the request with the id " + id + ", so that it counts once.");
@@ -99,40 +128,13 @@ final class BudgetResource implements AdminExtension {
     }
 
     private CompletionStage<SpendReport.Budget> view(BudgetPolicy policy, String key) {
-        List<Consumer> consumers = consumers(key);
-        int at = policy.keys().indexOf(RequestKey.CONSUMER);
-        String[] parts = key.split(",", policy.keys().size());
-        String plan = consumers.stream()
-                .filter(consumer ->
-                        at >= 0 && at < parts.length && consumer.name().equals(parts[at]))
-                .findFirst()
-                .flatMap(Consumer::plan)
-                .orElse("");
-        return budgets.view(policy, LimitResource.limitKey(policy.keys(), key, consumers), key, plan);
-    }
-
-    private List<Consumer> consumers(String key) {
-        Stream<String> names = Stream.concat(Stream.of(key), Stream.of(key.split(",")));
-        return Stream.concat(
-                        names.flatMap(name -> stored.find(name).stream()),
-                        config.live().document().consumers().stream())
-                .toList();
+        return budgets.view(policy, directory.key(policy, key), 1);
     }
 
     /** With that of the plan, if the key is a consumer. */
     private Stream<BudgetPolicy> all(String key) {
-        GatewayConfig document = ConfigProblems.requireLive(config).document();
-        Optional<BudgetPolicy> ofPlan = consumers(key).stream()
-                .filter(consumer -> consumer.name().equals(key))
-                .findFirst()
-                .flatMap(Consumer::plan)
-                .flatMap(document::plan)
-                .flatMap(BudgetPolicy::of);
-        return Stream.concat(
-                ofPlan.stream(),
-                document.policies().stream()
-                        .filter(BudgetPolicy.class::isInstance)
-                        .map(BudgetPolicy.class::cast));
+        ConfigProblems.requireLive(directory.config());
+        return directory.policies(directory.planOf(RequestKey.BY_CONSUMER, key).orElse(""));
     }
 
     private BudgetPolicy named(String name, String key) {

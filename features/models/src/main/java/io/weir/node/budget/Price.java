@@ -1,59 +1,78 @@
 package io.weir.node.budget;
 
-import io.weir.node.models.ModelApi;
+import io.weir.node.models.ByName;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * What a million tokens cost, in millionths.
+ * What a model costs. Amounts are in millionths. Immutable.
  *
- * @param maxInput the most input tokens that the model accepts; 0 if that is not known
- * @param maxOutput the limit that is written into requests without one
- * @param onlyMaxTokens the server does not know {@code max_completion_tokens}
+ * @param standard without rates if the model is not billed by tokens
+ * @param tiers and {@code factors} are by a word that the response has as its tier, speed or region
+ * @param factors in millionths
+ * @param fees the price of one unit, by the field of the usage that counts it
  */
-public record Price(
-        long input,
-        long cachedInput,
-        long cacheWrite,
-        long longCacheWrite,
-        long output,
-        long maxInput,
-        long maxOutput,
-        boolean onlyMaxTokens) {
-    /** With the highest price of 10^12, no product overflows. */
+record Price(
+        Tariff standard,
+        Map<String, Tariff> tiers,
+        Map<String, Long> factors,
+        Map<String, Long> fees,
+        Units units,
+        Limits limits) {
+    /** More tokens of one kind are not counted. */
     static final long MAX_TOKENS = 1_000_000_000;
 
-    private static final long MILLION = 1_000_000;
+    /** No sum of a few requests overflows. */
+    private static final BigDecimal MAX_AMOUNT = BigDecimal.TEN.pow(17);
 
-    /** Each token is of one kind. */
-    record Tokens(long input, long cachedInput, long cacheWrite, long longCacheWrite, long output) {
-        static final Tokens NONE = new Tokens(0, 0, 0, 0, 0);
+    /** @param perImage by quality and size, such as {@code hd/1024x1024} */
+    record Units(
+            Optional<Long> perRequest,
+            ByName<Long> perImage,
+            Optional<Long> perMillionCharacters,
+            Optional<Long> perMinute) {}
 
-        long allInput() {
-            return input + cachedInput + cacheWrite + longCacheWrite;
-        }
+    /**
+     * @param maxInput the most input tokens that the model accepts; 0 if that is not known
+     * @param ofPattern the price is for several models, whose contexts may be larger than {@code maxInput}
+     * @param maxOutput the limit that is written into requests without one; 0 for none
+     * @param onlyMaxTokens the server does not know {@code max_completion_tokens}
+     */
+    record Limits(long maxInput, boolean ofPattern, long maxOutput, boolean onlyMaxTokens) {}
+
+    boolean has(TokenKind kind) {
+        return standard.rates().containsKey(kind);
     }
 
-    /** In millionths, rounded up. */
-    long of(Tokens tokens) {
-        return sum(
-                new long[] {input, cachedInput, cacheWrite, longCacheWrite, output},
-                new long[] {tokens.input, tokens.cachedInput, tokens.cacheWrite, tokens.longCacheWrite, tokens.output});
+    boolean knows(String tier) {
+        return tiers.containsKey(tier) || factors.containsKey(tier);
     }
 
-    /** Whatever kind the input turns out to be. */
-    long atMost(ModelApi api, long inputTokens, long outputTokens) {
-        long dearest = api == ModelApi.EMBEDDINGS ? input : Math.max(input, cacheWrite);
-        dearest = Math.max(Math.max(dearest, cachedInput), api == ModelApi.MESSAGES ? longCacheWrite : 0);
-        return sum(new long[] {dearest, output}, new long[] {inputTokens, outputTokens});
+    /** The first of the tiers that has its own prices decides. */
+    Tariff tariff(Collection<String> words) {
+        return words.stream()
+                .filter(tiers::containsKey)
+                .findFirst()
+                .map(tiers::get)
+                .orElse(standard);
     }
 
-    private static long sum(long[] prices, long[] tokens) {
-        long whole = 0;
-        long fractions = 0;
-        for (int i = 0; i < prices.length; i++) {
-            long count = Math.min(MAX_TOKENS, tokens[i]);
-            whole += count * (prices[i] / MILLION);
-            fractions += count * (prices[i] % MILLION);
-        }
-        return whole + (fractions + MILLION - 1) / MILLION;
+    BigDecimal factor(Collection<String> words) {
+        return words.stream()
+                .map(word -> BigDecimal.valueOf(factors.getOrDefault(word, 1_000_000L), 6))
+                .reduce(BigDecimal.ONE, BigDecimal::multiply);
+    }
+
+    /** Empty if it has no price for time. */
+    Optional<BigDecimal> ofSeconds(BigDecimal seconds) {
+        return units.perMinute.map(price ->
+                seconds.multiply(BigDecimal.valueOf(price)).divide(BigDecimal.valueOf(60), 0, RoundingMode.CEILING));
+    }
+
+    static long roundUp(BigDecimal millionths) {
+        return millionths.min(MAX_AMOUNT).setScale(0, RoundingMode.CEILING).longValue();
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.mcp;
 
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.McpCall;
+import io.weir.node.state.McpRound;
 import io.weir.node.state.Spending;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ConsumerPlan;
@@ -30,6 +31,8 @@ final class McpFilter implements Filter {
     private static final Spending.Spend ONE_CALL = new Spending.Spend(1, 0, 0, 0, 0, 0);
     private static final HeaderName METHOD = HeaderName.loose("mcp-method");
     private static final HeaderName NAME = HeaderName.loose("mcp-name");
+    private static final HeaderName REVISION = HeaderName.of("mcp-protocol-version");
+    private static final String FIRST_WITH_QUESTIONS = "2026-07-28";
     private static final Problem NOT_JSON = Problem.of(415, "unsupported-media-type", "Unsupported media type")
             .withDetail("Send application/json in UTF-8, without Content-Encoding.");
     private static final Problem WEBSOCKET = Problem.of(403, "websocket-refused", "WebSocket not allowed")
@@ -95,17 +98,22 @@ final class McpFilter implements Filter {
         Problem problem = message.problem();
         if (problem == null) {
             attach(exchange, message.call());
-            count(CoreContext.of(exchange), message.call().tool());
+            String revision = Objects.requireNonNullElse(exchange.head().header(REVISION), "");
+            McpRound round = new McpRound(message.claimsAnswer());
+            if (message.mayAsk() && revision.compareTo(FIRST_WITH_QUESTIONS) >= 0) {
+                CoreContext.of(exchange).attach(round);
+            }
+            count(CoreContext.of(exchange), message.call().tool(), round);
             problem = message.mismatch(values(exchange.head(), METHOD), values(exchange.head(), NAME));
         }
         return problem == null ? Outcome.CONTINUE : exchange.deny(problem);
     }
 
-    private void count(CoreContext exchange, String tool) {
+    private void count(CoreContext exchange, String tool, McpRound round) {
         if (!tool.isEmpty()) {
             exchange.onEnd(() -> {
                 ConsumerPlan consumer = exchange.consumer();
-                if (exchange.timesSent() > 0) {
+                if (exchange.timesSent() > 0 && !round.hasAsked()) {
                     spending.add(consumer == null ? "" : consumer.key(), Spending.TOOL + tool, ONE_CALL);
                 }
             });

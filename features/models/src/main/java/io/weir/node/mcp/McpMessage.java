@@ -30,16 +30,18 @@ import org.jspecify.annotations.Nullable;
  * @param id null unless the client expects a response
  * @param method empty in a response
  * @param name what {@code Mcp-Name} repeats; null if the message has none
+ * @param claimsAnswer whether it says that it repeats a call with the answer to a question
  * @param problem null if the message is valid
  */
-record McpMessage(@Nullable JsonNode id, String method, @Nullable String name, @Nullable Problem problem) {
+record McpMessage(
+        @Nullable JsonNode id, String method, @Nullable String name, boolean claimsAnswer, @Nullable Problem problem) {
     static final String CALL = "tools/call";
     static final String LIST = "tools/list";
     static final Problem INVALID = Problem.of(400, "mcp-request", "Invalid MCP request");
     static final Problem MISMATCH = Problem.of(400, "mcp-header-mismatch", "The headers and the body disagree");
 
     /** Of a request without a body. */
-    static final McpMessage NONE = new McpMessage(null, "", null, null);
+    static final McpMessage NONE = new McpMessage(null, "", null, false, null);
 
     private static final int MAX_NAME_LENGTH = 256;
     private static final int MAX_DEPTH = 256;
@@ -75,14 +77,14 @@ record McpMessage(@Nullable JsonNode id, String method, @Nullable String name, @
     static McpMessage read(byte[] body) {
         Problem malformed = BoundedJsonParser.read(body, LIMITS, false).refused();
         if (malformed != null) {
-            return new McpMessage(null, "", null, malformed);
+            return new McpMessage(null, "", null, false, malformed);
         }
         try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(body)) {
             return parser.nextToken() == JsonToken.START_OBJECT
                     ? of(outline(parser, true))
                     : invalid(null, "Send one JSON-RPC message; batches are not supported.");
         } catch (IOException e) {
-            return new McpMessage(null, "", null, BoundedJsonParser.NOT_JSON);
+            return new McpMessage(null, "", null, false, BoundedJsonParser.NOT_JSON);
         }
     }
 
@@ -137,7 +139,7 @@ record McpMessage(@Nullable JsonNode id, String method, @Nullable String name, @
         }
         String parameter = NAMED_BY.get(method);
         if (parameter == null) {
-            return new McpMessage(id, method, null, null);
+            return new McpMessage(id, method, null, false, null);
         }
         Set<String> seen = new HashSet<>();
         for (Map.Entry<String, JsonNode> member : params.properties()) {
@@ -148,7 +150,7 @@ record McpMessage(@Nullable JsonNode id, String method, @Nullable String name, @
         String name = params.path(parameter).textValue();
         return method.equals(CALL) && (name == null || !isName(name))
                 ? invalid(id, notAName("params.name"))
-                : new McpMessage(id, method, name, null);
+                : new McpMessage(id, method, name, params.has("inputResponses") || params.has("requestState"), null);
     }
 
     /** Servers may cut a name at a control character, strip it, or replace half of a surrogate pair. */
@@ -176,7 +178,12 @@ record McpMessage(@Nullable JsonNode id, String method, @Nullable String name, @
     }
 
     private static McpMessage invalid(@Nullable JsonNode id, String expected) {
-        return new McpMessage(id, "", null, INVALID.withDetail(expected));
+        return new McpMessage(id, "", null, false, INVALID.withDetail(expected));
+    }
+
+    /** Whether the server may respond with a question to the user. */
+    boolean mayAsk() {
+        return method.equals(CALL) || method.equals("prompts/get") || method.equals("resources/read");
     }
 
     McpCall call() {

@@ -8,6 +8,7 @@ import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.auth.AuthFilters;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.CorsRules;
+import io.weir.node.limits.RateLimitModule;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.Spending;
 import io.weir.policy.api.BoundedWork;
@@ -33,8 +34,6 @@ public final class McpModule implements CoreModule {
                         Rule.NEEDS_UPSTREAM,
                         Rule.READS_MCP)
                 .about("Reads the calls to an MCP server, filters its tools, and leads clients to the login.")
-                .about("Reads the calls to an MCP server, filters its tools, and leads clients to the login.")
-                .about("Reads the calls to an MCP server, filters its tools, and leads clients to the login.")
                 .checkRoutes(McpModule::check)
                 .uses((policy, uses) -> uses.at(Stage.MCP)
                         .judges(Use.Part.BODY)
@@ -57,6 +56,14 @@ public final class McpModule implements CoreModule {
                 Stage.MCP,
                 McpPolicy.class,
                 policy -> new McpFilter(policy.maxBytes(), workers, gateway.service(Spending.class)));
+        filters.withRoute(
+                Stage.MCP,
+                McpPolicy.class,
+                (policy, route) ->
+                        route.description().policies(Policy.RateLimit.class).anyMatch(RateLimitModule::hasQuota)
+                                ? new AnswerFilter(gateway.clusterState(policy))
+                                : NO_FILTER);
+        filters.perPolicy(Stage.MCP_TOOLS, McpPolicy.class, policy -> new QuestionFilter());
         filters.optional(Stage.MCP_TOOLS, route -> toolLists(gateway, route, workers));
         filters.besideRoutes((match, names) -> gateway.firstPolicy(names, McpPolicy.class)
                 .flatMap(policy -> ResourceMetadata.of(policy, gateway.policies(names, Policy.class)))

@@ -11,7 +11,6 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.ResponseHeaderLines;
-import io.weir.protocol.http.value.MediaType;
 import java.io.ByteArrayOutputStream;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -23,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Removes the tools that the caller may not call from the responses to {@code tools/list}, and from streams that may resume one. */
+/** Removes the tools that the caller may not call, even with further scopes, from the responses to {@code tools/list}, and from streams that may resume one. */
 final class ToolListFilter implements Filter {
     private static final Problem UNREADABLE =
             Problem.of(502, "mcp-list-unreadable", "The list of tools cannot be filtered");
@@ -81,8 +80,7 @@ final class ToolListFilter implements Filter {
         @Override
         public void onHead(ParsedResponse head, Response to) {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);
-            String type = MediaType.essence(Objects.requireNonNullElse(lines.value("content-type"), ""));
-            boolean isStream = type.equals("text/event-stream");
+            boolean isStream = lines.isEventStream();
             if (head.status() >= 300 || !lists && !isStream) {
                 to.passThrough(head.status(), lines.bytes());
                 return;

@@ -32,6 +32,10 @@ public record ByName<T>(Map<String, T> values) {
         return found;
     }
 
+    boolean hasPatterns() {
+        return values.keySet().stream().anyMatch(name -> name.endsWith("*"));
+    }
+
     public boolean isEmpty() {
         return values.isEmpty();
     }

@@ -5,6 +5,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.weir.protocol.http.value.MediaType;
+import io.weir.protocol.http.value.Multipart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -14,12 +19,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The JSON body of a request to a model API. Changes replace single members, and keep all other bytes. Immutable.
+ * The body of a request to a model API: JSON, or a form with files. Changes replace single members, and keep all other bytes. Immutable.
  */
 public final class ModelRequest {
     private static final Pattern POSITIVE = Pattern.compile("[1-9]\\d{0,7}");
@@ -34,6 +39,8 @@ public final class ModelRequest {
     private static final int MAX_MEMBERS = 200;
     private static final int MAX_SCALAR = 200;
     private static final int MAX_KINDS = 100;
+    private static final int MAX_TREE_BYTES = 256 * 1024;
+    private static final ObjectMapper TREES = new ObjectMapper();
 
     /** Some servers ignore the case of names, so another spelling could replace these, even with null. */
     private static final Set<String> DECISIVE = Set.of(
@@ -44,17 +51,28 @@ public final class ModelRequest {
             "n",
             "best_of",
             "stream",
-            "stream_options");
+            "stream_options",
+            "size",
+            "quality");
 
     /** The members that hold messages, their parts, or tools. Others, such as a tool's schema, may have any {@code type}. */
     private static final Set<String> LISTS =
             Set.of("messages", "input", "system", "instructions", "tools", "context_management");
 
-    private static final Set<String> PARTS = Set.of("content", "output", "edits", "tools");
+    private static final Set<String> PARTS = Set.of("content", "output", "edits", "tools", "environment");
+
+    /** Members that tell an item from a reference to a stored one. */
+    private static final Set<String> OF_ITEM = Set.of("type", "role", "name", "edits", "stdout");
+
+    private static final Set<String> GEMINI_CONTENT = Set.of("contents", "systemInstruction", "system_instruction");
 
     /** Objects, with the one member that matters. */
-    private static final Map<String, String> SWITCHES = Map.of("stream_options", "include_usage", "thread", "type");
+    private static final Map<String, String> SWITCHES =
+            Map.of("stream_options", "include_usage", "thread", "type", "reasoning", "mode");
 
+    private final ModelApi api;
+    private final boolean isForm;
+    private final String model;
     private final byte[] bytes;
     private final Map<String, Member> members;
     private final Set<String> parts;
@@ -72,20 +90,61 @@ public final class ModelRequest {
         }
     }
 
-    private ModelRequest(byte[] bytes, Map<String, Member> members, Set<String> parts, Set<String> tools) {
+    private ModelRequest(
+            ModelApi api,
+            boolean isForm,
+            String model,
+            byte[] bytes,
+            Map<String, Member> members,
+            Set<String> parts,
+            Set<String> tools) {
+        this.api = api;
+        this.isForm = isForm;
+        this.model = model;
         this.bytes = bytes;
         this.members = members;
         this.parts = parts;
         this.tools = tools;
     }
 
-    public static ModelRequest parse(byte[] body) throws InvalidException {
-        ModelRequest request =
-                new ModelRequest(body, new LinkedHashMap<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
-        try (JsonParser parser = JSON.createParser(body)) {
+    public static ModelRequest parse(ModelApi api, String path, String contentType, byte[] body)
+            throws InvalidException {
+        boolean takesFiles = api == ModelApi.IMAGE_EDIT || api == ModelApi.TRANSCRIPTION || api == ModelApi.TRANSLATION;
+        Optional<String> boundary = Multipart.boundary(contentType).filter(any -> takesFiles);
+        ModelRequest read = new ModelRequest(
+                api,
+                boundary.isPresent(),
+                "",
+                body,
+                new LinkedHashMap<>(),
+                new LinkedHashSet<>(),
+                new LinkedHashSet<>());
+        if (boundary.isPresent()) {
+            read.readForm(boundary.get());
+        } else if (takesFiles && MediaType.essence(contentType).startsWith("multipart/")) {
+            throw new InvalidException("Content-Type must be multipart/form-data with one plain boundary.");
+        } else {
+            read.readJson();
+        }
+        Member member = read.members.get("model");
+        String model = api.isGemini()
+                ? api.modelIn(path)
+                : member == null || member.token != JsonToken.VALUE_STRING ? "" : member.text;
+        if (!MODEL.matcher(model).matches()) {
+            throw new InvalidException("The body must have the name of a model in \"model\".");
+        }
+        return read.with(model, body, read.members);
+    }
+
+    private ModelRequest with(String otherModel, byte[] otherBytes, Map<String, Member> otherMembers) {
+        return new ModelRequest(api, isForm, otherModel, otherBytes, otherMembers, parts, tools);
+    }
+
+    private void readJson() throws InvalidException {
+        try (JsonParser parser = JSON.createParser(bytes)) {
             boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
             while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
-                request.readMember(parser);
+                readMember(parser);
             }
             if (!isObject || parser.nextToken() != null) {
                 throw new InvalidException("The body must be one JSON object.");
@@ -93,13 +152,28 @@ public final class ModelRequest {
         } catch (IOException e) {
             throw new InvalidException("The body must be JSON in UTF-8, with each name once.");
         }
-        Member model = request.members.get("model");
-        if (model == null
-                || model.token != JsonToken.VALUE_STRING
-                || !MODEL.matcher(model.text).matches()) {
-            throw new InvalidException("The body must have the name of a model in \"model\".");
+    }
+
+    private void readForm(String boundary) throws InvalidException {
+        for (FormFields.Field field : FormFields.read(bytes, boundary)) {
+            String name = field.name();
+            checkSpelling(name);
+            if (DECISIVE.contains(name) && (field.isFile() || members.containsKey(name))) {
+                throw new InvalidException("The form must have \"" + name + "\" once, as text.");
+            }
+            String text = field.isFile() || field.end() - field.start() > MAX_SCALAR
+                    ? ""
+                    : FormFields.text(bytes, field.start(), field.end());
+            JsonToken token = text.matches("\\d+") ? JsonToken.VALUE_NUMBER_INT : JsonToken.VALUE_STRING;
+            members.put(name, new Member(field.start(), field.end(), token, text));
         }
-        return request;
+    }
+
+    private static void checkSpelling(String name) throws InvalidException {
+        String folded = name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
+        if (!folded.equals(name) && DECISIVE.contains(folded)) {
+            throw new InvalidException("\"" + folded + "\" must be written in lower case.");
+        }
     }
 
     private void readMember(JsonParser parser) throws IOException, InvalidException {
@@ -107,15 +181,14 @@ public final class ModelRequest {
         if (members.size() == MAX_MEMBERS) {
             throw new InvalidException("The body has more than " + MAX_MEMBERS + " fields.");
         }
-        String folded = name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
-        if (!folded.equals(name) && DECISIVE.contains(folded)) {
-            throw new InvalidException("\"" + folded + "\" must be written in lower case.");
-        }
+        checkSpelling(name);
         JsonToken token = parser.nextToken();
         int start = (int) parser.currentTokenLocation().getByteOffset();
         String text = "";
         if (token.isScalarValue()) {
             text = parser.getTextLength() <= MAX_SCALAR ? parser.getText() : "";
+        } else if (api.isGemini() && (GEMINI_CONTENT.contains(name) || name.equals("tools"))) {
+            readGeminiParts(parser, name.equals("tools") ? tools : parts, name.equals("tools"));
         } else if (LISTS.contains(name)) {
             readItems(parser, name.equals("tools") || name.equals("context_management") ? tools : parts);
         } else if (SWITCHES.containsKey(name) && token == JsonToken.START_OBJECT) {
@@ -151,8 +224,7 @@ public final class ModelRequest {
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName().toLowerCase(Locale.ROOT);
             boolean present = parser.nextToken() != JsonToken.VALUE_NULL;
-            known |= present
-                    && (name.equals("type") || name.equals("role") || name.equals("name") || name.equals("edits"));
+            known |= present && OF_ITEM.contains(name);
             if (present && name.equals("type")) {
                 note(kinds, parser.getText());
             } else if (present && (name.equals("audio") || name.equals("images") || name.endsWith("_url"))) {
@@ -169,6 +241,28 @@ public final class ModelRequest {
         }
     }
 
+    /** Gemini's parts and tools have no {@code type}. The names of their members say what they are. */
+    private static void readGeminiParts(JsonParser parser, Set<String> kinds, boolean isPart)
+            throws IOException, InvalidException {
+        if (parser.currentToken() == JsonToken.START_ARRAY) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                readGeminiParts(parser, kinds, isPart);
+            }
+        } else if (parser.currentToken() == JsonToken.START_OBJECT) {
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = parser.currentName();
+                if (parser.nextToken() != JsonToken.VALUE_NULL && isPart) {
+                    note(kinds, name);
+                }
+                if (name.equals("parts") || name.equals("functionResponse") || name.equals("function_response")) {
+                    readGeminiParts(parser, kinds, name.equals("parts"));
+                } else {
+                    parser.skipChildren();
+                }
+            }
+        }
+    }
+
     private static void note(Set<String> kinds, String kind) throws InvalidException {
         kinds.add(kind.length() <= MAX_SCALAR ? kind : kind.substring(0, MAX_SCALAR));
         if (kinds.size() > MAX_KINDS) {
@@ -181,8 +275,34 @@ public final class ModelRequest {
         return bytes;
     }
 
+    public ModelApi api() {
+        return api;
+    }
+
     public String model() {
-        return text("model");
+        return model;
+    }
+
+    public boolean isStream() {
+        return api == ModelApi.GEMINI_STREAM
+                || text("stream").equals("true")
+                || text("stream_format").equals("sse");
+    }
+
+    /** The value of a member of a JSON body; missing if it is null. */
+    public JsonNode json(String field) throws InvalidException {
+        Member member = members.get(field);
+        if (member == null || member.token == JsonToken.VALUE_NULL || isForm) {
+            return MissingNode.getInstance();
+        }
+        if (member.end - member.start > MAX_TREE_BYTES) {
+            throw new InvalidException("\"" + field + "\" must have at most 256 KiB.");
+        }
+        try {
+            return TREES.readTree(bytes, member.start, member.end - member.start);
+        } catch (IOException e) {
+            throw new InvalidException("\"" + field + "\" is not valid JSON.");
+        }
     }
 
     /** The names of the members that are not null. */
@@ -233,9 +353,19 @@ public final class ModelRequest {
         return text("stream_options").equals("true");
     }
 
-    public ModelRequest withModel(String model) {
-        String json = '"' + new String(JsonStringEncoder.getInstance().quoteAsString(model)) + '"';
-        return model.equals(model()) ? this : with("model", json, JsonToken.VALUE_STRING, model);
+    public ModelRequest withModel(String other) {
+        if (other.equals(model) || api.isGemini()) {
+            return with(other, bytes, members);
+        }
+        String written = isForm
+                ? other
+                : '"' + new String(JsonStringEncoder.getInstance().quoteAsString(other)) + '"';
+        ModelRequest changed = with("model", written, JsonToken.VALUE_STRING, other);
+        return with(other, changed.bytes, changed.members);
+    }
+
+    public ModelRequest withObject(String field, JsonNode value) {
+        return with(field, value.toString(), JsonToken.START_OBJECT, "");
     }
 
     public ModelRequest withNumber(String field, long number) {
@@ -247,10 +377,12 @@ public final class ModelRequest {
         return with("stream_options", "{\"include_usage\":true}", JsonToken.START_OBJECT, "true");
     }
 
-    /** A new member follows {@code model}. */
+    /** A new member follows {@code model}, or else the first one. */
     private ModelRequest with(String field, String json, JsonToken token, String text) {
         Member old = members.get(field);
-        int from = old == null ? Objects.requireNonNull(members.get("model")).end : old.start;
+        Member before =
+                members.getOrDefault("model", members.values().iterator().next());
+        int from = old == null ? before.end : old.start;
         int to = old == null ? from : old.end;
         String name = old == null ? ",\"" + field + "\":" : "";
         byte[] inserted = (name + json).getBytes(StandardCharsets.UTF_8);
@@ -263,6 +395,6 @@ public final class ModelRequest {
                 ? member
                 : new Member(member.start + shift, member.end + shift, member.token, member.text));
         moved.put(field, new Member(from + name.length(), from + inserted.length, token, text));
-        return new ModelRequest(changed, moved, parts, tools);
+        return with(model, changed, moved);
     }
 }

@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The policy {@code models}. */
@@ -30,8 +31,6 @@ public final class ModelsModule implements NodeModule {
                         Rule.ONCE_PER_ROUTE,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
-                .about("Chooses the providers of a model, and tries the next one after a failure.")
-                .about("Chooses the providers of a model, and tries the next one after a failure.")
                 .about("Chooses the providers of a model, and tries the next one after a failure.")
                 .uses((policy, uses) -> uses.at(Stage.MODELS).writes(Use.Part.UPSTREAM)));
     }
@@ -77,7 +76,15 @@ public final class ModelsModule implements NodeModule {
                         policy,
                         bodies.computeIfAbsent(policy.name(), name -> new ModelBodies(policy.maxBody(), gateway)),
                         gateway.service(ProviderPauses.class),
-                        lendsCredentials(route) ? Operations.of(route.description()) : null));
+                        route.description(),
+                        lendsCredentials(route)));
+        filters.optional(Stage.MODELS, route -> {
+            Optional<ModelsPolicy> policy = gateway.firstPolicy(route.policiesAt(Stage.MODELS), ModelsPolicy.class);
+            List<Priced> budgets = Priced.of(route.description());
+            return policy.isEmpty() && budgets.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new ModelListFilter(policy.orElse(null), budgets, gateway.workers(100)));
+        });
     }
 
     @Override

@@ -55,7 +55,8 @@ public record Operations(List<String> patterns) {
                         && patterns.stream().anyMatch(pattern -> matches(pattern, method, path));
     }
 
-    private static boolean isHarmless(FilterContext exchange) {
+    /** Whether it asks for the list of models, or has the method OPTIONS. */
+    static boolean isHarmless(FilterContext exchange) {
         String method = exchange.request().method();
         boolean lists = (method.equals("GET") || method.equals("HEAD"))
                 && ModelApi.withoutTrailingSlash(exchange.request().path()).endsWith("/models");

@@ -7,6 +7,7 @@ import io.weir.config.model.Webhook;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.state.CoreModule;
+import io.weir.node.state.ModelUse;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
@@ -28,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -86,8 +88,13 @@ class BudgetOnTheWireTest {
     }
 
     private static WireClient send(WireClient client, String path, String body) {
-        return client.send("POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: "
-                + body.length() + "\r\n\r\n" + body.replace('\'', '"'));
+        return send(client, path, "", body);
+    }
+
+    private static WireClient send(WireClient client, String path, String headers, String body) {
+        return client.send("POST " + path + " HTTP/1.1\r\nHost: x\r\n" + headers
+                + "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                + body.replace('\'', '"'));
     }
 
     private static WireMessage post(TestGateway gateway, String path, String body) {
@@ -124,7 +131,9 @@ class BudgetOnTheWireTest {
             /responses        | data: {'response':{'usage':{'input_tokens':20,'output_tokens':1,'input_tokens_details':{'cache_write_tokens':8}}}}~ | 32
             /messages         | {'usage':{'input_tokens':2,'output_tokens':1,'cache_read_input_tokens':10,'cache_creation_input_tokens':12,'cache_creation':{'ephemeral_1h_input_tokens':8}}} | 38
             /messages         | data: {'message':{'usage':{'input_tokens':9,'output_tokens':1}}}~data: {'usage':{'output_tokens':4}}~ | 49
-            /messages         | data: {'message':{'usage':{'input_tokens':9,'output_tokens':1}}}~data: {'type':'error'}~              | 41242
+            /messages         | data: {'message':{'usage':{'input_tokens':9,'output_tokens':1}}}~data: {'delta':{}}~data: {'type':'error'}~ | 41242
+            /chat/completions | {'usage':{'prompt_tokens':20,'completion_tokens':5,'new_tokens':1}}                                    | 41137
+            /chat/completions | {'usage':{'prompt_tokens':50000,'completion_tokens':5,'new_tokens':1}}                                 | 50050
             /chat/completions | {'choices':[{'text':'no usage'}]}                                                                     | 41137
             """)
     void chargesTheUsageOrElseTheWholeReservation(String path, String body, long cost) {
@@ -288,13 +297,14 @@ class BudgetOnTheWireTest {
                 TestGateway gateway = gateway(backend, "own");
                 WireClient client = gateway.client()) {
             assertThat(post(gateway, CHAT, "{'model':'other'}").body()).contains("no_price", "model other");
-            assertThat(post(gateway, "/v1/images/generations", ASK).status()).isEqualTo(403);
+            assertThat(post(gateway, "/v1/images/generations", ASK).body()).contains("no_price", "per-image");
+            assertThat(post(gateway, "/v1/files", ASK).body()).contains("no_price", "other-operations");
             assertThat(post(gateway, "/v1/responses;/messages/count_tokens", ASK)
                             .status())
                     .isEqualTo(403);
             assertThat(post(gateway, CHAT, "{'model':'m','user':'" + "a".repeat(100_000) + "','web_search_options':{}}")
                             .body())
-                    .contains("unbounded_cost", "web_search_options");
+                    .contains("unbounded_cost", "web_search_options", "allow-unbounded");
             assertThat(backend.requests()).isEmpty();
 
             assertThat(client.get("/v1/models").status()).isEqualTo(200);
@@ -322,7 +332,7 @@ class BudgetOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"429, 0", "500, 0", "529, 0", "504, 1198"})
+    @CsvSource({"402, 0", "429, 0", "500, 0", "529, 0", "504, 1198"})
     void theNextProviderIsTriedAtItsOwnPrice(int status, long costOfFirst) {
         try (TestBackend first = backend(status, "Retry-After: 600\r\n", "{}");
                 TestBackend second = backend(200, "", USAGE);
@@ -334,6 +344,95 @@ class BudgetOnTheWireTest {
 
             assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
             assertThat(first.requests()).as("it has asked for a pause").hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            200 | 200 | : wait~data: {'type':'message_start','message':{'usage':{'input_tokens':9}}}~data: {'type':'error','error':{'type':'overloaded_error'}}~
+            200 | 200 | {'error':{'code':502}}
+            400 | 200 | {'error':{'type':'invalid_request_error','message':'Your credit balance is too low to access the API.'}}
+            200 | 400 | data: {'type':'error','code':'context_length_exceeded','message':'too long'}~
+            400 | 400 | {'error':{'type':'invalid_request_error','message':'too long'}}
+            """)
+    void aFailureThatTheStatusHidesCostsNothing(int sent, int status, String body) {
+        String type = "Content-Type: " + (body.contains("~") ? "text/event-stream" : "application/json") + "\r\n";
+        try (TestBackend first = backend(sent, type, body.replace("~", "\n\n"));
+                TestBackend second = backend(200, "", USAGE);
+                TestGateway gateway = gateway(first.address(), second.address(), "own, providers");
+                TestGateway alone = gateway(first, "own")) {
+            WireMessage response = post(gateway, CHAT, ASK);
+
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.body()).contains(status == 200 ? "prompt_tokens" : "too long");
+            assertThat(post(alone, CHAT, ASK).body())
+                    .isEqualTo(body.replace("~", "\n\n").replace('\'', '"'));
+            Await.until(() -> "the request is logged", () -> alone.ended().size() == 1);
+            awaitCharged(status == 200 ? 1040 : 0);
+        }
+    }
+
+    @Test
+    void aStreamPassesFromItsFirstOutputOnAndACutBeforeThatCostsItsReservation() {
+        CompletableFuture<Void> cut = new CompletableFuture<>();
+        try (TestBackend first = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write(
+                            "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n:\n\n\r\n");
+                    connection.socket().close();
+                });
+                TestBackend second = stalling(cut);
+                TestGateway gateway = gateway(first.address(), second.address(), "own, providers");
+                TestGateway reversed = gateway(second.address(), first.address(), "providers");
+                WireClient client = gateway.client();
+                WireClient other = reversed.client()) {
+            assertThat(send(client, CHAT, ASK).head().field("Weir-Model")).contains("m-dear");
+            assertThat(send(other, CHAT, ASK).head().status()).isEqualTo(200);
+
+            assertThat(spent).extracting(Spending.Spend::cost).containsExactly(RESERVED);
+            cut.complete(null);
+        }
+    }
+
+    @Test
+    void aPauseAfter429IsOnlyForTheKeyThatHasCausedIt() {
+        try (TestBackend backend = TestBackend.answering(
+                        request -> request.values("Authorization").contains("Bearer poor")
+                                ? response(429, "Retry-After: 3600\r\n", "{}")
+                                : response(200, "", USAGE));
+                TestGateway gateway = gateway(backend, "providers");
+                WireClient client = gateway.client()) {
+            UnaryOperator<String> ask =
+                    key -> send(client, CHAT, "Authorization: Bearer " + key + "\r\n", "{'model':'m-1'}")
+                            .answer()
+                            .body();
+
+            assertThat(ask.apply("poor")).isEqualTo("{}");
+            assertThat(ask.apply("rich")).contains("prompt_tokens");
+            assertThat(ask.apply("poor")).contains("providers_paused");
+        }
+    }
+
+    @Test
+    void theResponseAndTheLogHaveModelTokensAndCost() {
+        List<ModelUse> logged = new CopyOnWriteArrayList<>();
+        try (TestBackend first = backend(504, "", "{}");
+                TestBackend second = backend(200, "Weir-Cost: 0\r\n", "{'model':'m-dear-1'," + USAGE.substring(1));
+                TestGateway gateway = gateway(first.address(), second.address(), "own, providers")) {
+            gateway.observe(exchange -> logged.add(exchange.model));
+
+            WireMessage response = post(gateway, CHAT, ASK);
+
+            assertThat(Stream.of("Model", "Input-Tokens", "Cached-Tokens", "Output-Tokens", "Cost")
+                            .flatMap(name -> response.values("Weir-" + name).stream()))
+                    .containsExactly("m-dear", "20", "0", "50", "0.002238");
+            Await.until(() -> "the request is logged", () -> !logged.isEmpty());
+            assertThat(logged)
+                    .containsExactly(new ModelUse("openai", "chat", "m-dear", "m-dear-1", 20, 0, 50, RESERVED + 1040));
         }
     }
 
@@ -406,6 +505,11 @@ class BudgetOnTheWireTest {
             cached-input     | cached                | cached-input
             own, providers   | team                  | the budget "team" has no prices
             model: m-dear,   | model: dear,          | no price for the model dear
+            model: m-dear,   | model: m-*,           | ends in *, but the route's model does not
+            output: 20 }     | output: 20, factors: { default: 2 } } | is not the name of another tier
+            output: 20 }     | output: 20, long-context: [{ above: 9, input: 1 }] } | output
+            output: 20 }     | output: 20, max-input: 9, long-context: [{ above: 9, input: 1, output: 1 }] } | is not above the start of long-context
+            per: year }      | per: year, amounts: { a: 1 } } | needs one key whose values are names
             upstream: b      | upstream: c           | "c"
             to: a,           | to: a, request-headers: { set: { A: { from: "env:KEY" } } }, | secret headers to all its providers
             """)

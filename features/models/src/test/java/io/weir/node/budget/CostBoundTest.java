@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -16,11 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CostBoundTest {
     /** An input token costs at most 2 millionths, an output token 1,000. */
     private static Price price(long maxInput) {
-        return new Price(1_000_000, 100_000, 2_000_000, 2_000_000, 1_000_000_000, maxInput, 50, false);
+        return Terms.price(
+                "input: 1, cached-input: 0.1, cache-write: 2, cache-write-1h: 2, output: 1000, max-output: 50"
+                        + (maxInput == 0 ? "" : ", max-input: " + maxInput));
     }
 
-    private static CostBound bound(ModelApi api, String body, Price price) throws ModelRequest.InvalidException {
-        return CostBound.of(api, ModelRequest.parse(body.replace('\'', '"').getBytes(StandardCharsets.UTF_8)), price);
+    private static CostBound bound(ModelApi api, String body, Price price) throws Exception {
+        return CostBound.of(Terms.request(api, body), price);
     }
 
     private static String sent(CostBound bound) {
@@ -40,6 +43,9 @@ class CostBoundTest {
             CHAT       | {'model':'m','stream':true,'stream_options':{'include_usage':false} } | 50 | {'model':'m','max_completion_tokens':50,'stream':true,'stream_options':{'include_usage':true} }
             RESPONSES  | {'model':'m','stream':true}                             | 50  | {'model':'m','max_output_tokens':50,'stream':true}
             MESSAGES   | {'model':'m','max_tokens':8}                            | 8   | {'model':'m','max_tokens':8}
+            MESSAGES   | {'model':'m','max_tokens':0}                            | 0   | {'model':'m','max_tokens':0}
+            COMPACTION | {'model':'m','input':'a'}                               | 50  | {'model':'m','input':'a'}
+            GEMINI     | {'contents':[{'parts':[{'text':'a'}]}]}                 | 50  | {'contents':[{'parts':[{'text':'a'}]}],'generationConfig':{'maxOutputTokens':50}}
             """)
     void limitsTheOutputAndKeepsAllElse(ModelApi api, String body, long output, String expected) throws Exception {
         CostBound bound = bound(api, body, price(0));
@@ -73,6 +79,15 @@ class CostBoundTest {
             RESPONSES | 'max_tokens':1                                                                             | max_tokens           | max_tokens
             MESSAGES  | 'tools':[{'name':'t','input_schema':{'type':'object'}}]                                    |                      |
             MESSAGES  | 'messages':[{'role':'user','content':[{'type':'tool_result','content':[{'type':'image'}]}]}] | image              |
+            MESSAGES  | 'messages':[{'role':'user','content':[{'type':'tool_reference'},{'type':'compaction'}]}]   |                      |
+            RESPONSES | 'input':[{'type':'compaction','encrypted_content':'x'}]                                    | compaction           |
+            RESPONSES | 'tools':[{'type':'shell','environment':{'type':'local'}}],'input':[{'type':'shell_call_output','output':[{'stdout':''}]}] | |
+            RESPONSES | 'tools':[{'type':'shell','environment':{'type':'container_auto'}}]                         | container_auto       | container_auto
+            RESPONSES | 'reasoning':{'effort':'high','mode':'standard'},'service_tier':'flex'                      |                      |
+            RESPONSES | 'reasoning':{'mode':'pro'}                                                                 | reasoning.mode       | reasoning.mode
+            GEMINI    | 'contents':{'parts':[{'functionResponse':{'parts':[{'fileData':{}}]}}]}                    | fileData             |
+            GEMINI    | 'contents':[],'tools':[{'functionDeclarations':[]},{'googleSearch':{}}]                    | googleSearch         | googleSearch
+            GEMINI    | 'contents':[],'generation_config':{'response_modalities':['TEXT','IMAGE']}                 | responseModalities   | responseModalities
             """)
     void namesWhatHasNoBound(ModelApi api, String fields, @Nullable String always, @Nullable String withContext)
             throws Exception {
@@ -114,18 +129,119 @@ class CostBoundTest {
         assertThat(sent(bound(
                         ModelApi.CHAT,
                         "{'model':'m','max_completion_tokens':7}",
-                        new Price(1, 1, 1, 1, 1, 0, 50, true))))
+                        Terms.price("input: 1, output: 1, output-field: max_tokens"))))
                 .isEqualTo("{'model':'m','max_tokens':7,'max_completion_tokens':7}");
     }
 
-    @Test
-    void costsAreRoundedUpAndDoNotOverflow() {
-        long highest = 999_999_999_999L;
+    /** The body has 100 bytes, so that the input is 228 tokens, and the output 10. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            'user':''                  |                                                              | 328
+            'user':''                  | long-context: [{ above: 227, input: 2, cache-write: 2, output: 20 }] | 656
+            'user':''                  | long-context: [{ above: 228, input: 2, output: 20 }]         | 328
+            'user':''                  | factors: { priority: 2, fast: 6 }                            | 656
+            'service_tier':'default'   | factors: { priority: 2, fast: 6 }                            | 328
+            'service_tier':'flex'      | factors: { flex: 0.5 }                                       | 328
+            'service_tier':'priority'  | tiers: { priority: { input: 3, cache-write: 3, output: 30 } } | 984
+            'speed':'fast'             | factors: { fast: 6, us: 1.5 }                                | 2952
+            'inference_geo':'global'   | factors: { fast: 6, us: 1.5 }                                | 328
+            'modalities':['audio']     | audio-output: 80, per-request: 0.001                         | 2028
+            """)
+    void reservesForTheDearestPriceThatCanApply(String field, @Nullable String more, long amount) throws Exception {
+        String body = "%-100s".formatted("{'model':'m','max_tokens':10," + field + "}");
 
-        assertThat(new Price(150_000, 0, 0, 0, 600_000, 0, 1, false).of(new Price.Tokens(3, 0, 0, 0, 1)))
-                .isEqualTo(2);
-        assertThat(new Price(highest, 0, 0, 0, highest, 0, 1, false)
-                        .atMost(ModelApi.CHAT, Long.MAX_VALUE, Long.MAX_VALUE))
-                .isEqualTo(2_000 * highest);
+        CostBound bound = bound(
+                ModelApi.CHAT,
+                body,
+                Terms.price("input: 1, cache-write: 1, output: 10" + (more == null ? "" : ", " + more)));
+
+        assertThat(bound.amount()).isEqualTo(amount);
+        assertThat(bound.unbounded()).isEmpty();
+    }
+
+    @Test
+    void theContextOfAPatternDoesNotLowerAReservation() throws Exception {
+        BudgetPolicy terms = Terms.of(
+                "prices: { a: { input: 1, cache-write: 1, output: 0, max-input: 10 }, 'b*': { input: 1, cache-write: 1, output: 0, max-input: 10 } }");
+
+        assertThat(bound(ModelApi.CHAT, "{'model':'a'}", Objects.requireNonNull(terms.priceOf("a")))
+                        .amount())
+                .isEqualTo(10);
+        assertThat(bound(ModelApi.CHAT, "{'model':'b'}", Objects.requireNonNull(terms.priceOf("b")))
+                        .amount())
+                .isEqualTo(141);
+    }
+
+    @Test
+    void aFreeModelGetsNoLimit() throws Exception {
+        assertThat(sent(bound(
+                        ModelApi.CHAT, "{'model':'m'}", Terms.price("input: 0, output: 0, output-field: max_tokens"))))
+                .isEqualTo("{'model':'m'}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            IMAGE         | 'n':2,'quality':'hd'  | per-image: { 'hd/*': 0.12, '*': 0.04 }       | 240000 | true
+            IMAGE         | 'n':1                 | per-image: { '*': 0.25 }, input: 5, output: 40 | 250095 | false
+            SPEECH        | 'input':'a😀c'        | per-million-characters: 15                   | 45     | true
+            TRANSCRIPTION | 'n':1                 | per-minute: 0.006                            | 100    | false
+            MODERATION    | 'input':'a'           | per-request: 0                               | 0      | true
+            """)
+    void mediaHaveTheirOwnPrices(ModelApi api, String field, String price, long amount, boolean fixed)
+            throws Exception {
+        String body = "{'model':'m'," + field + "}";
+
+        assertThat(bound(api, body, Terms.price(price)))
+                .extracting(CostBound::amount, CostBound::isFixed)
+                .containsExactly(amount, fixed);
+        assertThatThrownBy(() -> bound(api, body, price(0)))
+                .isInstanceOf(CostBound.NoPriceException.class)
+                .hasMessageContaining(price.substring(0, price.indexOf(':')));
+    }
+
+    private static ModelRequest form(String body) throws ModelRequest.InvalidException {
+        String text = body.replace("~", "\r\n").replace("@", "Content-Disposition: form-data; name=");
+        return ModelRequest.parse(ModelApi.TRANSCRIPTION, "/", "multipart/form-data; boundary=b", Terms.json(text));
+    }
+
+    @Test
+    void aFormHasItsModelInAField() throws Exception {
+        String body = "--b~@'file'; filename='a.mp3'~Content-Type: audio/mpeg~~model~--b~@model~~%s~--b--~";
+
+        assertThat(form(body.formatted("m")).withModel("other").bytes())
+                .isEqualTo(form(body.formatted("other")).bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--b~@'model'~~m~--b~@'model'~~dear~--b--",
+                "--b~@'model'~~m~--b~@'MODEL'~~dear~--b--",
+                "--b~@'model'; filename='a'~~m~--b--",
+                "--b~@'model'~Content-Transfer-Encoding: base64~~bQ==~--b--",
+                "--b~@'model'~~m~--b~@'a'; name='model'~~dear~--b--",
+                "--b~@'model'~~m~--b~@'a'~~x\n--b~@'n'~~9~--b--",
+                "--b~@'model'~~m~--b--~--b~@'n'~~9~--b--",
+                "--b~@'model'~~m"
+            })
+    void rejectsAFormThatABackendCouldReadInAnotherWay(String body) {
+        assertThatThrownBy(() -> form(body)).isInstanceOf(ModelRequest.InvalidException.class);
+    }
+
+    @Test
+    void theHighestPricesDoNotOverflow() throws Exception {
+        Price highest = Terms.price("input: 999999, output: 999999, factors: { priority: 999999999999 }");
+
+        assertThat(bound(ModelApi.CHAT, "{'model':'m','max_tokens':99999999,'n':99999999}", highest)
+                        .amount())
+                .isEqualTo(100_000_000_000_000_000L);
     }
 }

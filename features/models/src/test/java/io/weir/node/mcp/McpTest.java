@@ -5,8 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.auth.AuthFakes;
+import io.weir.node.auth.Revocations;
 import io.weir.node.state.Limiter;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.Hashes;
@@ -16,9 +24,13 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -327,6 +339,56 @@ class McpTest {
                         .status())
                 .as("a route without a login has no document")
                 .isEqualTo(401);
+    }
+
+    @Test
+    void listsTheToolsThatAFurtherScopeWouldAllow() throws JOSEException {
+        String secret = "a secret that is long enough for HS256";
+        JWSObject token = new JWSObject(
+                new JWSHeader(JWSAlgorithm.HS256),
+                new Payload(Map.of(
+                        "iss",
+                        "idp",
+                        "aud",
+                        "tools",
+                        "sub",
+                        "ann",
+                        "exp",
+                        Instant.now().getEpochSecond() + 600)));
+        token.sign(new MACSigner(secret));
+        String document =
+                """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:0" }]
+                upstreams: [{ name: server, endpoints: ["%s"] }]
+                policies:
+                  - { name: mcp, mcp: {} }
+                  - { name: login, authenticate: { any-of: [{ jwt: { issuer: idp, audience: tools, secret: "env:K" } }] } }
+                  - name: rule
+                    authorize:
+                      any-of: [{ cel: "mcp.tool == ''" }, { all-of: [{ cel: "mcp.tool == 'get'" }, { scope: read }] }, { group: admins }]
+                routes: [{ name: all, policies: [mcp, login, rule], to: server }]
+                """;
+        respond(JSON, PAGE);
+        try (TestGateway other = TestGateway.start(
+                        AuthFakes.asking(
+                                call -> new CompletableFuture<>(),
+                                ref -> secret.getBytes(UTF_8),
+                                Revocations.NONE,
+                                Runnable::run),
+                        document.formatted(backend.address()));
+                WireClient client = other.client()) {
+            Function<String, WireMessage> post =
+                    body -> client.send("POST /mcp HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer " + token.serialize()
+                                    + "\r\n" + JSON + "Content-Length: " + body.length() + "\r\n\r\n" + body)
+                            .answer();
+
+            assertThat(post.apply(LIST).body()).isEqualTo(FILTERED);
+            assertThat(post.apply(call("get")).values("WWW-Authenticate"))
+                    .singleElement()
+                    .asString()
+                    .contains("insufficient_scope");
+        }
     }
 
     @Test

@@ -41,8 +41,6 @@ public final class PortalModule implements NodeModule {
                         PortalPolicy::read,
                         Rule.TARGET)
                 .about("Serves a portal in which customers sign up and manage their keys.")
-                .about("Serves a portal in which customers sign up and manage their keys.")
-                .about("Serves a portal in which customers sign up and manage their keys.")
                 .checkRoutes(PortalModule::check)
                 .usesNothing());
     }

@@ -190,7 +190,7 @@ async function overview() {
   return [
     card(`Your plan: ${account.plan.name}`, refresh(),
       usage.quotas.map((one) => meter(one.policy, 'Quota', one.left, one.requests, `${count(one.left)} of ${count(one.requests)} requests`, one.resetsAt)),
-      usage.budgets.map((one) => meter(one.policy, 'Budget', Number(one.left), Number(one.amount), `${one.left} of ${one.amount}`, one.resetsAt)),
+      usage.budgets.filter((one) => one.amount).map((one) => meter(one.policy, 'Budget', Number(one.left), Number(one.amount), `${one.left} of ${one.amount}`, one.resetsAt)),
       account.plan.rate && muted(rate(account.plan.rate)),
       muted('Your client id: ', h('code', null, account.consumer))),
     keys(usage.lastUsed),

@@ -19,8 +19,6 @@ public final class RequestIdModule implements PolicyModule {
                         RequestIdReader::read,
                         Rule.ONCE_PER_ROUTE)
                 .about("Names the header of the request id.")
-                .about("Names the header of the request id.")
-                .about("Names the header of the request id.")
                 .checkRoutes(RequestIdReader::checkRoute)
                 // No filter sees the id as a header. An id that is trusted is the client's.
                 .uses((policy, uses) -> uses.at(Step.Fixed.FORWARD)

@@ -1,6 +1,7 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.ModelUse;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.telemetry.JsonLine.AddressFormatter;
 import io.weir.node.telemetry.JsonLine.TimestampFormatter;
@@ -93,7 +94,12 @@ final class AccessLogFormatter {
                 text("hedge", exchange -> exchange.hedge == null ? null : exchange.hedge.word),
                 text("mirror", exchange -> exchange.mirror),
                 text("fault", ExchangeRecord::fault),
-                text("cache", exchange -> exchange.cache));
+                text("cache", exchange -> exchange.cache),
+                ofModel("model", use -> textIfAny(use.model())),
+                ofModel("inputTokens", use -> numberIfAny(use.inputTokens())),
+                ofModel("cachedTokens", use -> numberIfAny(use.cachedTokens())),
+                ofModel("outputTokens", use -> numberIfAny(use.outputTokens())),
+                ofModel("cost", use -> textIfAny(use.costText())));
     }
 
     private List<Field> optionalFields() {
@@ -227,14 +233,29 @@ final class AccessLogFormatter {
         });
     }
 
-    /** A negative value is absent. */
     private Field number(String name, ToLongFunction<ExchangeRecord> value) {
+        return new Field(name, exchange -> numberIfAny(value.applyAsLong(exchange)));
+    }
+
+    private static Field ofModel(String name, Consumer<ModelUse> writer) {
         return new Field(name, exchange -> {
-            long number = value.applyAsLong(exchange);
-            if (number >= 0) {
-                line.number(number);
+            if (exchange.model != null) {
+                writer.accept(exchange.model);
             }
         });
+    }
+
+    /** A negative value is absent. */
+    private void numberIfAny(long number) {
+        if (number >= 0) {
+            line.number(number);
+        }
+    }
+
+    private void textIfAny(String text) {
+        if (!text.isEmpty()) {
+            line.text(text);
+        }
     }
 
     static long micros(long startNanos, long endNanos) {

@@ -142,6 +142,11 @@ public record LogReader(String node, RecentRequests recent) {
                 .put("bytesOut", request.bytesOut())
                 .put("retries", request.retries())
                 .put("cache", request.cache())
+                .put("model", request.model().model())
+                .put("inputTokens", request.model().inputTokens())
+                .put("cachedTokens", request.model().cachedTokens())
+                .put("outputTokens", request.model().outputTokens())
+                .put("cost", request.model().costText())
                 .removeIf(value ->
                         value.isNumber() ? value.asLong() < 0 : value.asText().isEmpty());
     }

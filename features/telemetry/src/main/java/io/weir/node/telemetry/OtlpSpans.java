@@ -16,6 +16,7 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.data.StatusData;
 import io.weir.node.state.CallContext;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.ModelUse;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.telemetry.RequestRecorder.EndedTrace;
@@ -86,6 +87,7 @@ final class OtlpSpans {
         put(to, "weir.reason", request.reason());
         put(to, "weir.policy", request.policy());
         put(to, "weir.cache", request.cache());
+        putModel(to, request.model());
         if (!request.grpcCode().isEmpty()) {
             to.put("rpc.grpc.status_code", GrpcCode.valueOf(request.grpcCode()).number());
         }
@@ -104,6 +106,20 @@ final class OtlpSpans {
                 to.build(),
                 events(trace.events()),
                 resource);
+    }
+
+    /** By the conventions for generative AI, which have no name for the cost. */
+    private static void putModel(AttributesBuilder to, ModelUse use) {
+        put(to, "gen_ai.provider.name", use.api());
+        put(to, "gen_ai.operation.name", use.operation());
+        put(to, "gen_ai.request.model", use.model());
+        put(to, "gen_ai.response.model", use.responseModel());
+        put(to, "gen_ai.usage.input_tokens", use.inputTokens());
+        put(to, "gen_ai.usage.cache_read.input_tokens", use.cachedTokens());
+        put(to, "gen_ai.usage.output_tokens", use.outputTokens());
+        if (use.cost() >= 0) {
+            to.put("weir.cost", use.cost() / 1e6);
+        }
     }
 
     private SpanData client(SpanContext server, int index) {

@@ -2,6 +2,7 @@ package io.weir.node.telemetry;
 
 import io.netty.util.NetUtil;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.ModelUse;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RequestTrace;
 import io.weir.protocol.http.HeaderName;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ByteBufferBackingArray") // its buffers wrap whole arrays
 final class RequestBlock {
     static final int REQUESTS = 64;
-    private static final int NAMES = 17;
+    private static final int NAMES = 18;
     private static final int USUAL_BYTES = 192;
 
     /** Eight longs, status and retries, and five lengths. */
@@ -30,16 +31,18 @@ final class RequestBlock {
     private static final int MAX_HEADER_LINE = 256;
     private static final byte[] NOTHING = {};
 
-    private final @Nullable String[] names;
+    /** Texts, and last the {@link ModelUse}. */
+    private final @Nullable Object[] names;
+
     private volatile ByteBuffer bytes;
     private int nextName;
     private int lastStart;
 
     RequestBlock() {
-        this(new String[REQUESTS * NAMES], new byte[REQUESTS * USUAL_BYTES]);
+        this(new Object[REQUESTS * NAMES], new byte[REQUESTS * USUAL_BYTES]);
     }
 
-    private RequestBlock(@Nullable String[] names, byte[] bytes) {
+    private RequestBlock(@Nullable Object[] names, byte[] bytes) {
         this.names = names;
         this.bytes = wrap(bytes);
     }
@@ -132,6 +135,7 @@ final class RequestBlock {
         names[at++] = exchange.policy;
         names[at++] = exchange.headFault;
         names[at++] = exchange.cache;
+        names[at++] = exchange.model;
         nextName = at;
     }
 
@@ -191,12 +195,12 @@ final class RequestBlock {
                 /* bytesOut= */ in.getLong(),
                 /* retries= */ in.getShort(),
                 /* cache= */ name(),
+                names[nextName++] instanceof ModelUse model ? model : ModelUse.NONE,
                 /* routingHeaders= */ text());
     }
 
     private String name() {
-        String name = names[nextName++];
-        return name == null ? "" : name;
+        return names[nextName++] instanceof String name ? name : "";
     }
 
     private String text() {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.ModelUse;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.telemetry.AccessLog.TcpLine;
 import io.weir.policy.api.ConsumerPlan;
@@ -55,6 +56,18 @@ class AccessLogFormatterTest {
         assertThat(written(exchange))
                 .isEqualTo(
                         "{\"time\":\"2026-11-01T12:34:56.789Z\",\"status\":400,\"problem\":\"malformed-request\",\"reason\":\"malformed-request\",\"requestId\":\"0123456789abcdef\",\"bytesIn\":10,\"bytesOut\":297,\"retries\":0}\n");
+    }
+
+    @Test
+    void aRequestForAModelHasItsTokensAndItsCost() {
+        SampleExchange exchange = new SampleExchange();
+        exchange.model = ModelUse.NONE.asking("openai", "chat", "m");
+        assertThat(written(exchange)).endsWith("\"retries\":0,\"model\":\"m\"}\n");
+
+        exchange.model = exchange.model.withTokens("m-1", 20, 0, 5).plusCost(70);
+        assertThat(written(exchange))
+                .endsWith(
+                        "\"model\":\"m\",\"inputTokens\":20,\"cachedTokens\":0,\"outputTokens\":5,\"cost\":\"0.00007\"}\n");
     }
 
     @Test

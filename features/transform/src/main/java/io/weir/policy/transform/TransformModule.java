@@ -25,8 +25,6 @@ public final class TransformModule implements PolicyModule {
                         Rule.NOT_WITH_GRPC,
                         Rule.CHANGES_BODIES)
                 .about("Converts bodies between formats, and edits them.")
-                .about("Converts bodies between formats, and edits them.")
-                .about("Converts bodies between formats, and edits them.")
                 .uses(TransformModule::declare));
     }
 

@@ -23,8 +23,6 @@ public final class ValidateModule implements PolicyModule {
                         Rule.GUARDS,
                         Rule.ONLY_LIMITS)
                 .about("Checks requests against JSON limits, a JSON Schema or an OpenAPI description.")
-                .about("Checks requests against JSON limits, a JSON Schema or an OpenAPI description.")
-                .about("Checks requests against JSON limits, a JSON Schema or an OpenAPI description.")
                 // It checks the client's side of the contract, and rejects what it cannot read. Later conversions are
                 // intended.
                 .usesNothing());

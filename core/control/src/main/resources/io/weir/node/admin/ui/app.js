@@ -5,6 +5,7 @@ import { signIn, signOut, useAction, useSession, useStatus } from './lib/api.js'
 import { Badge, Empty, Failure, Heading, Select } from './lib/components.js';
 import alerts from './pages/alerts.js';
 import audit from './pages/audit.js';
+import budgets from './pages/budgets.js';
 import certificates from './pages/certificates.js';
 import configuration from './pages/configuration.js';
 import consumers from './pages/consumers.js';
@@ -20,13 +21,13 @@ import usage from './pages/usage.js';
 
 // A page is { path, title, icon, View, Detail }. Both get { id, query, status, user }; Detail is for addresses with an id.
 const SECTIONS = {
-  Monitor: [overview, alerts, errors, requests, usage, spending],
+  Monitor: [overview, alerts, errors, requests, usage, spending, budgets],
   Traffic: [routes, upstreams, consumers],
   Operate: [configuration, history, certificates, nodes, audit],
 };
 const PAGES = Object.values(SECTIONS).flat();
 // The kinds of problems that the menu counts beside a page.
-const KINDS = { alerts: ['alert'], upstreams: ['upstream', 'endpoint'], history: ['revision', 'confirmation'], certificates: ['certificate'], nodes: ['node'] };
+const KINDS = { alerts: ['alert'], budgets: ['budget', 'model'], upstreams: ['upstream', 'endpoint'], history: ['revision', 'confirmation'], certificates: ['certificate'], nodes: ['node'] };
 const NOT_FOUND = {
   title: 'Not found',
   View: () => html`<${Heading} title="Not found" /><${Empty}>There is no page at this address.<//>`,

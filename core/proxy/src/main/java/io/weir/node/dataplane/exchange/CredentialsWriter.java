@@ -23,9 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class CredentialsWriter {
     private CredentialsWriter() {}
 
+    /** Null if the upstream has none. */
+    static @Nullable UpstreamCredentials of(UpstreamPlan upstream, Exchange exchange) {
+        UpstreamCredentials credentials = upstream.credentials();
+        return credentials == null ? null : credentials.of(exchange.context);
+    }
+
     /** Why the request must not be sent to the upstream; null if it may. Overwrites the loop's head buffer. */
     static @Nullable Problem check(UpstreamPlan upstream, Exchange exchange) {
-        UpstreamCredentials credentials = upstream.credentials();
+        UpstreamCredentials credentials = of(upstream, exchange);
         if (credentials == null) {
             return null;
         }
@@ -56,12 +62,11 @@ final class CredentialsWriter {
 
     /** Returns false if the head must not be sent, because the upstream has no valid credentials. */
     static boolean write(HeadBuffer head, UpstreamPlan upstream, Exchange exchange) {
-        return upstream.credentials() == null || write(head, upstream, body(exchange));
+        return upstream.credentials() == null || write(head, of(upstream, exchange), body(exchange));
     }
 
     /** @param body null if it is not in memory */
-    static boolean write(HeadBuffer head, UpstreamPlan upstream, @Nullable ByteBuffer body) {
-        UpstreamCredentials credentials = upstream.credentials();
+    static boolean write(HeadBuffer head, @Nullable UpstreamCredentials credentials, @Nullable ByteBuffer body) {
         if (credentials == null) {
             return true;
         }
@@ -80,8 +85,8 @@ final class CredentialsWriter {
         }
     }
 
-    static void onResponse(UpstreamPlan upstream, ParsedResponse head, GrpcCall call, long sentNanos) {
-        UpstreamCredentials credentials = upstream.credentials();
+    static void onResponse(
+            @Nullable UpstreamCredentials credentials, ParsedResponse head, GrpcCall call, long sentNanos) {
         if (credentials != null && (head.status() == 401 || call.codeIn(head) == GrpcCode.UNAUTHENTICATED)) {
             credentials.onUnauthorized(sentNanos);
         }

@@ -15,6 +15,7 @@ import io.weir.node.dataplane.upstream.BoundConnections;
 import io.weir.node.state.DenialFormat;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.McpCall;
+import io.weir.node.state.ModelUse;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.state.RoutePlan;
@@ -747,6 +748,7 @@ public final class Exchange {
         record.tls = context.tls();
         record.grpcCode = call.code();
         record.mcpCall = context.attached(McpCall.class);
+        record.model = context.attached(ModelUse.class);
         record.callTarget = changes.ownTarget;
         record.requestId = requestId.bytes();
         record.requestIdLength = requestId.length();

@@ -205,7 +205,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         use.begin(endpoint, slot, now);
         upload.rewind();
         ticket++;
-        UpstreamCredentials credentials = rules().plan.credentials();
+        UpstreamCredentials credentials = CredentialsWriter.of(rules().plan, exchange);
         if (credentials == null) {
             connect(endpoint, own, now);
         } else {
@@ -229,7 +229,12 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             if (wantsConnection(waiting) && credentials.isAvailable()) {
                 connect(endpoint, null, System.nanoTime());
             } else if (wantsConnection(waiting)) {
-                fail(UpstreamFailure.NO_CREDENTIALS);
+                Problem denied = CredentialsWriter.check(rules().plan, exchange); // it may have learned more meanwhile
+                if (denied == null) {
+                    fail(UpstreamFailure.NO_CREDENTIALS);
+                } else {
+                    giveUp(denied);
+                }
             }
         };
         CompletionStage<?> pending = credentials.prepare();
@@ -490,7 +495,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         if (translated == null) {
             exchange.call.onResponseHead(head);
         }
-        CredentialsWriter.onResponse(rules().plan, head, exchange.call, exchange.record.upstreamStartNanos);
+        CredentialsWriter.onResponse(
+                CredentialsWriter.of(rules().plan, exchange), head, exchange.call, exchange.record.upstreamStartNanos);
         if (attempts.shouldRetry(head, use.endpoint(), isReplayable())) {
             if (!ended) {
                 abandonConnection();

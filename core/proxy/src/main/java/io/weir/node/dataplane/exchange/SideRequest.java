@@ -156,7 +156,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         record.upstreamStartNanos = System.nanoTime();
         loop.timer().set(this, record.upstreamStartNanos + maxNanos());
         HeadBuffer head = begin(taken);
-        if (!CredentialsWriter.write(head, rules.plan, ByteBuffer.wrap(body, 0, length))) {
+        if (!CredentialsWriter.write(head, rules.plan.credentials(), ByteBuffer.wrap(body, 0, length))) {
             cancel(UpstreamFailure.NO_CREDENTIALS);
             return;
         }
@@ -193,7 +193,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
         record.upstreamHeadNanos = System.nanoTime();
         record.status = response.status();
         call.onResponseHead(response);
-        CredentialsWriter.onResponse(rules.plan, response, call, record.upstreamStartNanos);
+        CredentialsWriter.onResponse(rules.plan.credentials(), response, call, record.upstreamStartNanos);
         onBody(in, start, bytes, ended);
     }
 

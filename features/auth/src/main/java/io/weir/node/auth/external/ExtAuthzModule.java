@@ -19,8 +19,6 @@ public final class ExtAuthzModule implements PolicyModule {
                         ExtAuthzReader::read,
                         Rule.GUARDS)
                 .about("Lets a gRPC server decide about each request.")
-                .about("Lets a gRPC server decide about each request.")
-                .about("Lets a gRPC server decide about each request.")
                 .checkRoutes(ExtAuthzModule::check)
                 .uses((policy, uses) -> {
                     uses.at(Stage.AUTHORIZE).vouchesForUnknownHeaders();

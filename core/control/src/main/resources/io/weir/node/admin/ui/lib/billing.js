@@ -6,13 +6,13 @@ import * as format from './format.js';
 import { countColumn } from './traffic.js';
 
 export const MONTHS = { 0: 'This month', '-1': 'Last month' };
-export const BILLING_NOTE = 'Forwarded is what the backends received. Cost is the sum of all requests that were not denied, each with its cost in rate limits. Months are in UTC.';
+export const BILLING_NOTE = 'Forwarded is what the backends received. Units are the requests that were not denied, each with its weight in rate limits. Months are in UTC.';
 
 export const BILLING_COLUMNS = [
   { ...countColumn('Forwarded', 'forwarded', false), cell: (row) => html`<b>${format.count(row.figures.forwarded)}</b>` },
   countColumn('Cached', 'cached'),
   countColumn('Denied', 'denied', false),
-  countColumn('Cost', 'cost'),
+  countColumn('Units', 'cost'),
 ];
 
 /** Downloads a report of /v1/usage. The file is named for the filters, the grouping and the first day. */

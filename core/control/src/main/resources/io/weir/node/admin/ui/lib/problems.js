@@ -19,6 +19,8 @@ const TARGETS = {
   upstream: ({ name }) => ['Show upstream', link('upstreams', RECENT, name)],
   endpoint: (problem) => ['Show upstream', link('upstreams', RECENT, upstreamOf(problem))],
   node: () => ['Show nodes', link('nodes')],
+  budget: () => ['Show budgets', link('budgets')],
+  model: ({ name }) => ['Show spending', link('spending', { model: name })],
   certificate: ({ name }) => ['Show certificate', link('certificates', { q: name })],
   confirmation: () => ['Review', link('history')],
   revision: ({ name }) => ['Show change', link('history', {}, name)],
@@ -50,7 +52,7 @@ const isHere = (href) => href.split('?')[0] === location.hash.split('?')[0];
 
 const Items = ({ problems }) => html`<ul class="problems">${problems.map((problem, index) => {
   const [label, href] = TARGETS[problem.kind]?.(problem) ?? [];
-  return html`<li key=${problem.kind + problem.name + (problem.kind === 'revision' ? index : problem.id)}>
+  return html`<li key=${problem.kind + problem.name + (problem.kind === 'revision' || problem.kind === 'model' ? index : problem.id)}>
     <${Badge} tone=${!problem.stopped && problem.severity}>${problem.stopped ? 'Stopped' : format.capital(problem.severity)}<//>
     <p class="wrap"><${Sentence} problem=${problem} /></p>
     ${href && !isHere(href) && html`<a href=${href}>${label}</a>`}

@@ -160,4 +160,4 @@ export const Gaps = ({ report: { crashes = [], total, merged, lost }, billing })
   ${crashes.slice(0, 3).map(({ node, from, to }) => node === '(damaged-disk)'
     ? html`<p class="notice warning">Requests between ${format.time(from)} and ${format.time(to)} are missing, because files were damaged.</p>`
     : html`<p class="notice warning">${node} crashed between ${format.time(from)} and ${format.time(to)}. Its last seconds may be missing.</p>`)}
-  ${total.unclassified > 0 && html`<p class="notice warning">Weir 0.2.0 counted ${format.plural(total.unclassified, 'request')}, which Forwarded, Denied and Cost leave out.</p>`}`;
+  ${total.unclassified > 0 && html`<p class="notice warning">Weir 0.2.0 counted ${format.plural(total.unclassified, 'request')}, which Forwarded, Denied and Units leave out.</p>`}`;

@@ -9,6 +9,7 @@ import * as format from '../lib/format.js';
 import { ErrorsOf } from '../lib/groups.js';
 import { ChangePlan, DeleteKey, NewKey, RevokeKey } from '../lib/keys.js';
 import { LimitTable, usedOf } from '../lib/limits.js';
+import { BudgetTable } from '../lib/money.js';
 import { Unconfigured, useConsumer } from '../lib/object.js';
 import { month, periodOf, PeriodPicker } from '../lib/period.js';
 import { ProblemsOf } from '../lib/problems.js';
@@ -57,6 +58,7 @@ export function Consumer({ id: name, query, status, user }) {
   const { value, part, stored } = object.data ?? {};
   const keys = useData(async () => value && get(path`consumers/${name}/keys`), [name, !value], 10, status?.revision);
   const limits = useData(() => get('limits/consumers', filters), [name], 10, status?.revision);
+  const budgets = useData(async () => value && get('budgets', { key: name }).catch(() => null), [name, !value], 10, status?.revision);
   const [dialog, setDialog] = useState();
   const open = (View, apiKey) => setDialog({ View, apiKey, consumer: { name, ...object.data } });
   const close = () => {
@@ -85,9 +87,12 @@ export function Consumer({ id: name, query, status, user }) {
     <div class="grid">
       <${Billing} filters=${filters} />
       <${Card} title="Plan and quota" aside=${writable && html`<button onClick=${() => open(ChangePlan)}>Change plan…</button>`}>
-        <${Loaded} result=${limits}>${(report) => html`<${LimitTable} limits=${report.limits} empty="No limit by consumer has counted its requests." />`}<//>
+        <${Loaded} result=${limits}>${(report) => html`<${LimitTable} limits=${report.limits} empty="No rate limit or quota by consumer has counted its requests." />`}<//>
       <//>
     </div>
+    ${budgets.data?.budgets?.length > 0 && html`<${Card} title="Budgets" aside=${html`<a href=${link('spending', { ...filters, by: 'model' })}>Spending by model</a>`}>
+      <${BudgetTable} result=${budgets} user=${user} />
+    <//>`}
     ${value && html`<${Keys} result=${keys} ...${{ name, stored, user, writable, open }} />`}
     ${value && html`<${AccessOfConsumer} key=${JSON.stringify(value)} consumer=${name} status=${status} />`}
     <div class="grid"><${ErrorsOf} ...${{ filters, period }} /><${Top} by="route" ...${{ filters, period }} /></div>

@@ -1,33 +1,20 @@
 import { html } from '../vendor/preact.js';
 import { linkWith, oneOf, pick, setQuery } from '../lib/address.js';
 import { download, get, useAction, useData } from '../lib/api.js';
-import { Badge, Card, Failure, Field, Heading, Loaded, Meter, Select, Stat, Table, Tabs } from '../lib/components.js';
+import { Card, Failure, Field, Heading, Loaded, Select, Stat, Table, Tabs } from '../lib/components.js';
 import * as format from '../lib/format.js';
+import { BudgetTable, inCurrency, money, SpendChart } from '../lib/money.js';
 import { date, month, STEP_MILLIS } from '../lib/period.js';
 
 const GROUPS = { consumer: 'Consumer', model: 'Model', 'consumer,model': 'Both' };
 const PERIODS = { month: 'This month', today: 'Today', week: 'Last 7 days', 'last-month': 'Last month' };
 const ROWS = 100;
 
-/** With the decimals that `scale` needs, so that the amounts of a column line up. */
-function money(value, scale = value) {
-  const digits = scale >= 100 || Number(scale) === 0 ? 2 : scale >= 1 ? 4 : 6;
-  return Number(value).toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits });
-}
-
 function range(period) {
   if (period === 'today') return { from: date(Date.now()) };
   if (period === 'week') return { from: date(Date.now() - 6 * STEP_MILLIS.day) };
   return month(period === 'month' ? 0 : -1);
 }
-
-const Budgets = ({ budgets }) => html`<${Card} title="Budgets"><${Table} label="Budgets" rows=${budgets} columns=${[
-  { title: 'Budget', cell: (one) => html`${one.policy}<small>${one.resetsAt ? `until ${format.time(one.resetsAt)}` : 'prepaid'}</small>` },
-  { title: 'Spent', cell: (one) => html`${one.spent} of ${one.amount}<small>${one.reserved > 0 && `${one.reserved} reserved`}</small>` },
-  { title: 'Used', number: true, cell: (one) => (Number(one.amount) === 0 ? 'No balance' : html`<div class="row actions">
-    ${Number(one.left) === 0 && html`<${Badge} tone="critical">Exhausted<//>`}<${Meter} label="Used" value=${1 - one.left / one.amount} />
-  </div>`) },
-]} /><//>`;
 
 function Breakdown({ report, by }) {
   const name = (field) => ({
@@ -47,7 +34,7 @@ function Breakdown({ report, by }) {
     ${report.moreRows > 0 && html`<p class="more">${format.count(report.moreRows)} more are in the CSV.</p>`}`;
 }
 
-function View({ query }) {
+function View({ query, user }) {
   const period = oneOf(PERIODS, query.period);
   const by = oneOf(GROUPS, query.by);
   const filters = pick(query, ['consumer', 'model']);
@@ -68,12 +55,13 @@ function View({ query }) {
     </div>
     <${Loaded} result=${spend}>${(report) => html`
       <div class="grid stats">
-        <${Stat} label="Cost" value=${money(report.total.cost)} note=${report.total.unknown > 0 && `${format.plural(report.total.unknown, 'request')} with an unknown result`} />
+        <${Stat} label="Cost" value=${inCurrency(money(report.total.cost), report.currency)} note=${report.total.unknown > 0 && `${format.plural(report.total.unknown, 'request')} with an unknown result or usage`} />
         <${Stat} label="Requests" value=${format.count(report.total.requests)} />
         <${Stat} label="Input tokens" value=${format.compact(report.total.inputTokens)} note="${format.compact(report.total.cachedTokens)} cached" />
         <${Stat} label="Output tokens" value=${format.compact(report.total.outputTokens)} />
       </div>
-      ${budgets.data?.budgets?.length > 0 && html`<${Budgets} budgets=${budgets.data.budgets} />`}
+      ${budgets.data?.budgets?.length > 0 && html`<${Card} title="Budgets"><${BudgetTable} result=${budgets} user=${user} /><//>`}
+      ${report.days.length > 1 && html`<${SpendChart} report=${report} />`}
       <${Card} title="Breakdown" aside=${html`<${Tabs} label="Group by" name="by" value=${by} options=${GROUPS} />`}>
         <${Breakdown} ...${{ report, by }} />
       <//>`}

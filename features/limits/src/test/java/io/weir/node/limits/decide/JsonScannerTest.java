@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class JsonNumberScannerTest {
+class JsonScannerTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -29,7 +29,7 @@ class JsonNumberScannerTest {
             /a~1b/ü      | {'a/b': {'ü': 6}}                                          | 6
             """)
     void findsTheNumberAtThePointerOnly(String pointer, String json, double expected) {
-        JsonNumberScanner scanner = new JsonNumberScanner(new JsonNumberScanner.Pointers(List.of(pointer)));
+        JsonScanner scanner = new JsonScanner(new JsonScanner.Pointers(List.of(pointer)));
         for (byte next : json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)) {
             scanner.take(next);
         }

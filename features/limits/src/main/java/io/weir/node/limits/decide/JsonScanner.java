@@ -13,19 +13,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the highest numbers at some places of JSON texts that arrive byte by byte. Unlike a parser it keeps no strings, so its memory
- * is fixed whatever the size of the text. It does not validate, and compares names as they are written. Each item of an array at the
+ * Finds the highest numbers, or small values, at some places of JSON texts that arrive byte by byte. Unlike a parser it keeps no other strings, so its memory
+ * is bounded whatever the size of the text. It does not validate, and compares names as they are written. Each item of an array at the
  * top is a text too, unless a pointer names it.
  */
-public final class JsonNumberScanner {
+public final class JsonScanner {
     private static final byte[] DATA = Octets.ascii("data:");
     private static final int MAX_NUMBER = 40;
     private static final int MAX_NAME = 800;
+    private static final int MAX_VALUE = 64 * 1024;
+
+    /** Takes the members that the pointers name. Those of more than 64 KiB are left out, and so are objects that other pointers lead into. */
+    public interface Members {
+        boolean wants(String pointer);
+
+        /** @param json the member's value; not validated */
+        void accept(String pointer, byte[] json);
+    }
 
     /** A step of the pointers. Names have one character for each byte of UTF-8. */
     private static final class Place {
         final Map<String, Place> members = new HashMap<>();
         final int index;
+
+        /** Null if pointers only lead through it. */
+        @Nullable
+        String pointer;
 
         Place(int index) {
             this.index = index;
@@ -46,6 +59,7 @@ public final class JsonNumberScanner {
                             new String(token.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
                             absent -> new Place(places++));
                 }
+                place.pointer = pointer;
                 byPointer.put(pointer, place);
             }
         }
@@ -87,7 +101,21 @@ public final class JsonNumberScanner {
 
     private byte previous;
 
-    public JsonNumberScanner(Pointers pointers) {
+    private final @Nullable Members members;
+    private final StringBuilder value = new StringBuilder(0);
+
+    /** Of the member whose value is being collected, and its depth. */
+    private @Nullable String collected;
+
+    private int collectedAt;
+    private long taken;
+
+    public JsonScanner(Pointers pointers) {
+        this(pointers, null);
+    }
+
+    public JsonScanner(Pointers pointers, @Nullable Members members) {
+        this.members = members;
         root = pointers.root;
         byPointer = pointers.byPointer;
         highestByPlace = new double[pointers.places];
@@ -103,8 +131,14 @@ public final class JsonNumberScanner {
         return highest;
     }
 
+    /** How many bytes of JSON it has read. Comments and other lines of events are none. */
+    public long taken() {
+        return taken;
+    }
+
     /** Forgets an unfinished text. */
     public void restart() {
+        collected = null;
         levels.clear();
         ignored = 0;
         next = root;
@@ -135,6 +169,10 @@ public final class JsonNumberScanner {
     }
 
     public void take(byte b) {
+        taken++;
+        if (collected != null) {
+            collect(collected, b);
+        }
         if (inString) {
             takeInString(b);
             return;
@@ -166,11 +204,32 @@ public final class JsonNumberScanner {
         }
     }
 
+    private void collect(String pointer, byte b) {
+        if (!inString && (b == ',' || b == '}') && levels.size() + ignored == collectedAt) {
+            collected = null;
+            String json = value.substring(value.indexOf(":") + 1);
+            Objects.requireNonNull(members).accept(pointer, json.getBytes(StandardCharsets.ISO_8859_1));
+        } else if (value.length() < MAX_VALUE) {
+            value.append((char) (b & 0xff));
+        } else {
+            collected = null;
+        }
+    }
+
+    private void beginValue(Place place) {
+        if (members != null && place.pointer != null && members.wants(place.pointer)) {
+            collected = place.pointer;
+            collectedAt = levels.size();
+            value.setLength(0);
+        }
+    }
+
     private void open(boolean isArray) {
         if (next == null) {
             ignored++;
             expectsName = false;
         } else {
+            collected = next.members.isEmpty() ? collected : null;
             Level level = new Level(next, isArray ? 0 : -1);
             levels.push(level);
             beginMember(level);
@@ -199,6 +258,9 @@ public final class JsonNumberScanner {
             inString = false;
             if (inName) {
                 next = levels.element().place.members.get(name.toString());
+                if (next != null) {
+                    beginValue(next);
+                }
             }
             return;
         }

@@ -1,0 +1,155 @@
+package io.weir.node.credentials;
+
+import io.weir.config.model.BackendCredentials;
+import io.weir.config.model.EnumNames;
+import io.weir.node.state.Secrets;
+import io.weir.node.state.UpstreamCredentials.Failure;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
+
+/** The key that requests to AWS are signed with. The SDK's providers block, so workers call them. Only requests start a renewal. Thread-safe. */
+final class AwsIdentity {
+    private static final Logger LOG = LoggerFactory.getLogger(AwsIdentity.class);
+
+    /** The provider has its own copy, and renews it in time if it is asked this often. */
+    private static final Duration ASK_EVERY = Duration.ofSeconds(30);
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
+    private static final Duration MARGIN = Duration.ofSeconds(10);
+    private static final long MAX_WAIT_SECONDS = 10;
+
+    private final String source;
+    private final Supplier<AwsCredentialsIdentity> provider;
+    private final Executor workers;
+    private final InstantSource clock;
+    private final AtomicReference<@Nullable CompletableFuture<?>> renewal = new AtomicReference<>();
+    private volatile State state;
+
+    private record State(@Nullable AwsCredentialsIdentity key, Instant due, Optional<Failure> failure) {}
+
+    /** Those of the roles outlive revisions. */
+    static final class Roles {
+        private final Map<BackendCredentials.AwsRole, AwsIdentity> byRole = new ConcurrentHashMap<>();
+
+        /** Calls no server. */
+        AwsIdentity of(BackendCredentials.AwsRole role, Executor workers) {
+            return byRole.computeIfAbsent(
+                    role,
+                    any -> new AwsIdentity(
+                            "the role of the " + EnumNames.of(role),
+                            provider(role)::resolveCredentials,
+                            workers,
+                            InstantSource.system()));
+        }
+
+        private static AwsCredentialsProvider provider(BackendCredentials.AwsRole role) {
+            if (role == BackendCredentials.AwsRole.MACHINE) {
+                return InstanceProfileCredentialsProvider.builder().build();
+            }
+            return SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue().isPresent()
+                    ? WebIdentityTokenFileCredentialsProvider.create()
+                    : ContainerCredentialsProvider.builder().build();
+        }
+    }
+
+    /** @param source for messages */
+    AwsIdentity(String source, Supplier<AwsCredentialsIdentity> provider, Executor workers, InstantSource clock) {
+        this.source = source;
+        this.provider = provider;
+        this.workers = workers;
+        this.clock = clock;
+        state = new State(null, Instant.MIN, Optional.empty());
+    }
+
+    /** Blocks. */
+    static AwsIdentity of(BackendCredentials.AwsKey key, Secrets secrets) throws IOException {
+        String id = CredentialsCompiler.line(key.id(), secrets);
+        String secret = CredentialsCompiler.line(key.secret(), secrets);
+        AwsCredentialsIdentity fixed = key.sessionToken().isEmpty()
+                ? AwsCredentialsIdentity.create(id, secret)
+                : AwsSessionCredentialsIdentity.create(
+                        id, secret, CredentialsCompiler.line(key.sessionToken().get(), secrets));
+        AwsIdentity identity = new AwsIdentity(key.id().toString(), () -> fixed, Runnable::run, InstantSource.system());
+        identity.state = new State(fixed, Instant.MAX, Optional.empty());
+        return identity;
+    }
+
+    String source() {
+        return source;
+    }
+
+    /** Null if there is no key that is still valid. */
+    @Nullable
+    AwsCredentialsIdentity key() {
+        AwsCredentialsIdentity key = state.key;
+        return key != null
+                        && clock.instant()
+                                .plus(MARGIN)
+                                .isBefore(key.expirationTime().orElse(Instant.MAX))
+                ? key
+                : null;
+    }
+
+    /** Starts a renewal if one is due, and returns what a request without a key should wait for. */
+    @Nullable
+    CompletionStage<?> prepare() {
+        if (clock.instant().isBefore(state.due)) {
+            return null;
+        }
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<?> running = renewal.compareAndExchange(null, begun);
+        if (running == null) {
+            begun.completeOnTimeout(false, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+            workers.execute(() -> {
+                try {
+                    renew();
+                } finally {
+                    renewal.set(null);
+                    begun.complete(true);
+                }
+            });
+        }
+        return key() != null ? null : Objects.requireNonNullElse(running, begun);
+    }
+
+    private void renew() {
+        try {
+            state = new State(provider.get(), clock.instant().plus(ASK_EVERY), Optional.empty());
+        } catch (RuntimeException e) {
+            String cause = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+            String text = "no AWS credentials for " + source + ": " + cause.substring(0, Math.min(300, cause.length()));
+            if (state.failure.isEmpty()) {
+                LOG.warn(text);
+            }
+            Instant since = state.failure.map(Failure::since).orElse(clock.instant());
+            state = new State(
+                    state.key, clock.instant().plus(RETRY_AFTER), Optional.of(new Failure(key() == null, text, since)));
+        }
+    }
+
+    Optional<Failure> failure() {
+        return state.failure;
+    }
+}

@@ -1,0 +1,243 @@
+package io.weir.node.budget;
+
+import static io.weir.node.budget.TokenKind.AUDIO_INPUT;
+import static io.weir.node.budget.TokenKind.AUDIO_OUTPUT;
+import static io.weir.node.budget.TokenKind.CACHED_INPUT;
+import static io.weir.node.budget.TokenKind.CACHE_WRITE;
+import static io.weir.node.budget.TokenKind.CACHE_WRITE_1H;
+import static io.weir.node.budget.TokenKind.IMAGE_INPUT;
+import static io.weir.node.budget.TokenKind.IMAGE_OUTPUT;
+import static io.weir.node.budget.TokenKind.INPUT;
+import static io.weir.node.budget.TokenKind.OUTPUT;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.models.ModelApi;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * The usage of a response, as its provider bills it. Pure. {@code UsageShapesTest} has the formats with their sources.
+ *
+ * @param steps one for each run of a model
+ * @param tiers the words other than the usual ones, by the field that has them
+ * @param seconds of audio
+ * @param others the counts above zero that are neither tokens nor a breakdown of them, by their field
+ */
+record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Map<String, BigDecimal> others) {
+    private static final List<String> TIER_FIELDS =
+            List.of("service_tier", "speed", "inference_geo", "serviceTier", "trafficType");
+    private static final Set<String> USUAL_TIERS = Set.of(
+            "", "auto", "default", "standard", "standard_only", "global", "not_available", "on_demand", "unspecified");
+
+    private static final List<String> DETAILS =
+            List.of("prompt_tokens_details", "input_tokens_details", "input_token_details");
+    private static final List<String> OUTPUT_DETAILS = List.of("completion_tokens_details", "output_tokens_details");
+    private static final List<String> CACHED = List.of(
+            "cache_read_input_tokens",
+            "prompt_cache_hit_tokens",
+            "cached_tokens",
+            "num_cached_tokens",
+            "cached_prompt_tokens");
+    private static final List<String> WRITTEN =
+            List.of("cache_creation_input_tokens", "cache_write_tokens", "cache_creation_tokens");
+
+    /** What is read as tokens or seconds, their breakdowns, times, the provider's own price, and a tool that has no fee. */
+    private static final Pattern KNOWN = Pattern.compile(String.join(
+            "|",
+            "(prompt|input|completion|output|total|reasoning|prompt_cache_miss)_tokens",
+            String.join("|", CACHED),
+            String.join("|", WRITTEN),
+            "\\w+_tokens?_details|cache_creation|claude_cache_creation_\\w+|iterations|seconds",
+            "(prompt|candidates|thoughts|cachedContent|toolUsePrompt|total)TokenCount|\\w+TokensDetails",
+            "\\w+_(time|ms|per_sec|per_second)|time_\\w+|latency_checkpoint|(\\w+_)?cost(_\\w+)?",
+            "server_tool_use\\.web_fetch_requests"));
+
+    private static final int MAX_OTHERS = 20;
+
+    /**
+     * @param model empty for that of the request
+     * @param isOther whether it is certainly not the request's model under another name
+     */
+    record Step(String model, boolean isOther, Map<TokenKind, Long> tokens) {
+        long sum(Predicate<TokenKind> wanted) {
+            return tokens.entrySet().stream()
+                    .filter(count -> wanted.test(count.getKey()))
+                    .mapToLong(Map.Entry::getValue)
+                    .sum();
+        }
+    }
+
+    static Usage read(ModelApi api, JsonNode usage) {
+        List<Step> steps = new ArrayList<>();
+        Map<String, BigDecimal> others = new TreeMap<>();
+        boolean hasOwn = false;
+        // The counts at the top repeat some iterations, and leave out compaction, advisors and declined attempts.
+        for (JsonNode iteration : usage.path("iterations")) {
+            String type = iteration.path("type").asText();
+            hasOwn |= type.equals("message") || type.equals("fallback_message");
+            steps.add(new Step(word(iteration.path("model")), !type.equals("message"), tokens(api, iteration)));
+            findOthers("", iteration, others);
+        }
+        if (!hasOwn) {
+            steps.add(new Step("", false, api.isGemini() ? ofGemini(usage) : tokens(api, usage)));
+        }
+        findOthers("", usage, others);
+        Map<String, String> tiers = new LinkedHashMap<>();
+        for (String field : TIER_FIELDS) {
+            String tier = word(usage.path(field)).toLowerCase(Locale.ROOT).replaceFirst("^on_demand_", "");
+            if (!isUsual(tier) && !tiers.containsValue(tier)) {
+                tiers.put(field, tier);
+            }
+        }
+        return new Usage(steps, tiers, amount(usage.path("seconds")), others);
+    }
+
+    static boolean isUsual(String tier) {
+        return USUAL_TIERS.contains(tier);
+    }
+
+    long sum(Predicate<TokenKind> wanted) {
+        return steps.stream().mapToLong(step -> step.sum(wanted)).sum();
+    }
+
+    private static Map<TokenKind, Long> tokens(ModelApi api, JsonNode usage) {
+        long cached = Math.max(highest(usage, CACHED), detail(usage, DETAILS, List.of("cached_tokens")));
+        long forAnHour = Math.max(
+                count(usage.at("/cache_creation/ephemeral_1h_input_tokens")),
+                count(usage.at("/prompt_tokens_details/cache_creation_token_details/ephemeral_1h_input_tokens")));
+        long written = Math.max(
+                Math.max(highest(usage, WRITTEN), detail(usage, DETAILS, WRITTEN)),
+                forAnHour + count(usage.at("/cache_creation/ephemeral_5m_input_tokens")));
+        long output = highest(usage, List.of("completion_tokens", "output_tokens"));
+        long total = count(usage.path("total_tokens"));
+        long prompt = count(usage.path("prompt_tokens"));
+        long stated = prompt > 0 ? prompt : count(usage.path("input_tokens"));
+        long ofCache = cached + written;
+        // Anthropic's input_tokens leaves out the cache, and OpenAI's includes it. Other servers mix the two.
+        boolean isApart = api == ModelApi.MESSAGES && prompt == 0
+                || ofCache > stated
+                || total == stated + ofCache + output && total != stated + output + reasoning(usage);
+        long input = isApart ? stated : stated - ofCache;
+        // Some servers count reasoning only in the total.
+        output = Math.max(output, total - input - ofCache);
+
+        Map<TokenKind, Long> tokens = new EnumMap<>(TokenKind.class);
+        tokens.putAll(Map.of(
+                INPUT,
+                input,
+                CACHED_INPUT,
+                cached,
+                CACHE_WRITE,
+                written - forAnHour,
+                CACHE_WRITE_1H,
+                forAnHour,
+                OUTPUT,
+                output));
+        boolean hears = api == ModelApi.TRANSCRIPTION || api == ModelApi.TRANSLATION;
+        boolean draws = api == ModelApi.IMAGE || api == ModelApi.IMAGE_EDIT;
+        long inputText = detail(usage, DETAILS, List.of("text_tokens"));
+        long outputText = detail(usage, OUTPUT_DETAILS, List.of("text_tokens"));
+        move(tokens, AUDIO_INPUT, hears ? input - inputText : detail(usage, DETAILS, List.of("audio_tokens")));
+        move(tokens, IMAGE_INPUT, detail(usage, DETAILS, List.of("image_tokens")));
+        move(
+                tokens,
+                AUDIO_OUTPUT,
+                api == ModelApi.SPEECH ? output : detail(usage, OUTPUT_DETAILS, List.of("audio_tokens")));
+        move(
+                tokens,
+                IMAGE_OUTPUT,
+                draws ? output - outputText : detail(usage, OUTPUT_DETAILS, List.of("image_tokens")));
+        return tokens;
+    }
+
+    private static long reasoning(JsonNode usage) {
+        return Math.max(
+                count(usage.path("reasoning_tokens")), detail(usage, OUTPUT_DETAILS, List.of("reasoning_tokens")));
+    }
+
+    private static Map<TokenKind, Long> ofGemini(JsonNode usage) {
+        long input = count(usage.path("promptTokenCount")) + count(usage.path("toolUsePromptTokenCount"));
+        long cached = Math.min(input, count(usage.path("cachedContentTokenCount")));
+        long output = Math.max(
+                count(usage.path("candidatesTokenCount")) + count(usage.path("thoughtsTokenCount")),
+                count(usage.path("totalTokenCount")) - input);
+        Map<TokenKind, Long> tokens =
+                new EnumMap<>(Map.of(INPUT, input - cached, CACHED_INPUT, cached, OUTPUT, output));
+        move(tokens, AUDIO_INPUT, modality(usage, "prompt", "AUDIO") - modality(usage, "cache", "AUDIO"));
+        move(tokens, AUDIO_OUTPUT, modality(usage, "candidates", "AUDIO"));
+        move(tokens, IMAGE_OUTPUT, modality(usage, "candidates", "IMAGE"));
+        return tokens;
+    }
+
+    private static long modality(JsonNode usage, String part, String modality) {
+        return usage.path(part + "TokensDetails")
+                .valueStream()
+                .filter(detail -> detail.path("modality").asText().equals(modality))
+                .mapToLong(detail -> count(detail.path("tokenCount")))
+                .sum();
+    }
+
+    /** Takes tokens out of the plain input or output. */
+    private static void move(Map<TokenKind, Long> tokens, TokenKind kind, long wanted) {
+        long moved = Math.max(0, Math.min(wanted, tokens.getOrDefault(kind.plain(), 0L)));
+        tokens.merge(kind.plain(), -moved, Long::sum);
+        tokens.put(kind, moved);
+    }
+
+    private static void findOthers(String path, JsonNode value, Map<String, BigDecimal> others) {
+        if (KNOWN.matcher(path).matches()) {
+            return;
+        }
+        if (value.isArray()) {
+            value.forEach(item -> findOthers(path, item, others));
+        } else if (value.isObject()) {
+            value.properties()
+                    .forEach(member -> findOthers(
+                            printable((path.isEmpty() ? "" : path + ".") + member.getKey()),
+                            member.getValue(),
+                            others));
+        } else if (amount(value).signum() > 0) {
+            others.merge(others.size() < MAX_OTHERS ? path : "(more)", amount(value), BigDecimal::max);
+        }
+    }
+
+    private static long detail(JsonNode usage, List<String> objects, List<String> names) {
+        return objects.stream()
+                .mapToLong(object -> highest(usage.path(object), names))
+                .max()
+                .orElse(0);
+    }
+
+    private static long highest(JsonNode object, List<String> names) {
+        return names.stream().mapToLong(name -> count(object.path(name))).max().orElse(0);
+    }
+
+    private static long count(JsonNode value) {
+        return amount(value).setScale(0, RoundingMode.CEILING).longValue();
+    }
+
+    /** Some servers write numbers as strings. */
+    private static BigDecimal amount(JsonNode value) {
+        double number = value.isNumber() || value.asText().matches("\\d{1,12}") ? value.asDouble() : 0;
+        return number > 0 ? BigDecimal.valueOf(Math.min((double) Price.MAX_TOKENS, number)) : BigDecimal.ZERO;
+    }
+
+    private static String word(JsonNode value) {
+        return value.isTextual() ? printable(value.asText()) : "";
+    }
+
+    /** The provider's words appear in the status and in logs. */
+    private static String printable(String text) {
+        return text.substring(0, Math.min(200, text.length())).replaceAll("[^!-~]", "?");
+    }
+}

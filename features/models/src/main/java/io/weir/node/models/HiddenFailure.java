@@ -1,0 +1,131 @@
+package io.weir.node.models;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.adapt.JsonBody;
+import io.weir.policy.api.ResponseTranslation;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.http.value.MediaType;
+import java.io.ByteArrayOutputStream;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a response back until it has output, and gives a failure that its status hides the status that it stands for. The next provider is
+ * then tried as usual. One attempt; confined to its loop.
+ */
+final class HiddenFailure implements ResponseTranslation {
+    /** The first events of OpenAI's responses repeat the request's instructions and tools. */
+    private static final int MAX_EVENTS = 1024 * 1024;
+
+    /** No error is longer. */
+    private static final int MAX_BODY = 16 * 1024;
+
+    /** Some providers report this with 400 or 403. */
+    private static final Pattern NO_CREDIT = Pattern.compile(
+            "(?i)billing_error|billing_hard_limit|insufficient[ _](quota|balance|credits?|funds)|credit balance is too low"
+                    + "|specified (workspace )?API usage limits|used all available credits|arrearage");
+
+    private static final Pattern OF_CLIENT = Pattern.compile(
+            "(?i)invalid_(request|prompt|argument|image)|context_length|content_(filter|policy)|\\b400\\b");
+    private static final Pattern LIMITED = Pattern.compile("(?i)rate_limit|resource_exhausted|\\b429\\b");
+
+    private final boolean wanted;
+    private final boolean streams;
+    private final ByteArrayOutputStream held = new ByteArrayOutputStream(0);
+    private @Nullable Head head;
+
+    private record Head(int status, ResponseHeaderLines lines, ModelResponse response) {}
+
+    /**
+     * @param wanted false for the last provider, whose response the client gets as it is
+     * @param streams whether the client has asked for a stream
+     */
+    HiddenFailure(boolean wanted, boolean streams) {
+        this.wanted = wanted;
+        this.streams = streams;
+    }
+
+    /** The status for an error of a provider. */
+    static int status(JsonNode error, int sent) {
+        String kind = error.path("type").asText() + " " + error.path("code").asText() + " "
+                + error.path("status").asText();
+        if (NO_CREDIT.matcher(kind + " " + error.path("message").asText()).find()) {
+            return 402;
+        }
+        if (sent != 200) {
+            return sent;
+        }
+        return OF_CLIENT.matcher(kind).find() ? 400 : LIMITED.matcher(kind).find() ? 429 : 503;
+    }
+
+    @Override
+    public void onHead(ParsedResponse received, Response to) {
+        int status = received.status();
+        ResponseHeaderLines lines = ResponseHeaderLines.of(received);
+        ModelResponse response = new ModelResponse(lines);
+        boolean isJson = MediaType.essence(Objects.requireNonNullElse(lines.value("content-type"), ""))
+                .endsWith("json");
+        boolean mayHide = status == 200
+                ? response.isEventStream() || isJson && !streams
+                : isJson && (status == 400 || status == 403);
+        if (wanted && mayHide) {
+            head = new Head(status, lines, response);
+        } else {
+            to.passThrough(status, lines.bytes());
+        }
+    }
+
+    @Override
+    public void onData(byte[] data, Response to) {
+        Head waiting = head;
+        if (waiting == null) {
+            to.body(data);
+            return;
+        }
+        ModelResponse response = waiting.response;
+        held.writeBytes(data);
+        for (int i = 0; i < data.length && !response.hasOutput(); i++) {
+            response.take(data[i]);
+        }
+        if (response.hasOutput()
+                || response.failure() != null
+                || held.size() > (response.isEventStream() ? MAX_EVENTS : MAX_BODY)) {
+            release(waiting, to);
+        }
+    }
+
+    @Override
+    public void onEnd(byte[] trailers, Response to) {
+        Head waiting = head;
+        if (waiting != null) {
+            waiting.response.end();
+            release(waiting, to);
+        }
+        to.end(trailers);
+    }
+
+    private void release(Head waiting, Response to) {
+        head = null;
+        JsonNode error = waiting.response.failure();
+        int status = error == null ? waiting.status : status(error, waiting.status);
+        if (status == waiting.status) {
+            to.head(status, waiting.lines.bytes());
+            to.body(held.toByteArray());
+        } else {
+            ObjectNode body = JsonNodeFactory.instance.objectNode().put("type", "error");
+            to.head(
+                    status,
+                    waiting.lines
+                            .onBodyReplaced()
+                            .set("Content-Type", "application/json")
+                            .bytes());
+            to.body(JsonBody.bytes(body.set("error", error)));
+            to.end();
+        }
+        held.reset();
+    }
+}
