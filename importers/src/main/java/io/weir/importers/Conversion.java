@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of an import.
@@ -22,7 +23,9 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
         OPENAPI,
         NGINX,
         KONG,
-        HAPROXY
+        HAPROXY,
+        LITELLM,
+        PRICES
     }
 
     public enum Verdict {
@@ -56,6 +59,8 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
                     case HAPROXY -> HaproxyParser.parse(file, options);
                     case KONG -> Statement.ofYaml(KongTemplate.read(file, options), file.toString());
                     case OPENAPI -> Statement.ofYaml(options.read(file), file.toString());
+                    case LITELLM -> LitellmImport.read(file, options);
+                    case PRICES -> Statement.ofYaml(read(file), file.toString());
                 };
         if (source.children.isEmpty() && (format == Format.NGINX || format == Format.HAPROXY)) {
             throw new IOException(file + ":1: is empty (expected a configuration)");
@@ -66,12 +71,26 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
             case HAPROXY -> new HaproxyImport(draft).convert(source);
             case KONG -> new KongImport(draft, source).convert();
             case OPENAPI -> new OpenApiImport(draft, source, file, options).convert();
+            case LITELLM ->
+                new LitellmImport(draft, source, name -> options.variable(name, file), catalogue(options)).convert();
+            case PRICES -> new PriceCatalogue(source).convert(draft, source, options.prices());
         }
         String yaml = draft.finish();
         List<Line> report = new ArrayList<>();
         source.report(report);
+        if (format == Format.PRICES && draft.count("policies") == 0) {
+            throw new IOException(file + ": " + source.reasons());
+        }
         return new Conversion(
                 yaml, report, draft.count("routes"), draft.blockedRoutes(), draft.count("listeners"), draft.advice());
+    }
+
+    private static Optional<PriceCatalogue> catalogue(ImportOptions options) throws IOException {
+        Optional<Path> file = options.prices().catalogue();
+        return file.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new PriceCatalogue(
+                        Statement.ofYaml(read(file.get()), file.get().toString())));
     }
 
     static String read(Path file) throws IOException {

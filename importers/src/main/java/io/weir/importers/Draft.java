@@ -4,6 +4,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.Units;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
 
 /**
  * The configuration that an import builds. It fails closed: a route whose access rules cannot be converted responds with 501 instead
@@ -162,6 +165,10 @@ final class Draft {
                 "Weir always sets X-Forwarded-For, -Proto and -Host, and drops those of untrusted clients; it routes and forwards paths in normal form (paths.md)");
     }
 
+    void setDefault(String field, Object value) {
+        defaults.put(field, value);
+    }
+
     /** The fields of an object that was added. */
     Map<String, Object> find(String section, String name) {
         return section(section).stream()
@@ -288,6 +295,18 @@ final class Draft {
         options.setIndicatorIndent(2);
         options.setIndentWithIndicator(true);
         options.setSplitLines(false);
-        return document.size() == 1 ? "weir: 1\n" : new Yaml(options).dump(document);
+        return document.size() == 1 ? "weir: 1\n" : new Yaml(new Numbers(options), options).dump(document);
+    }
+
+    /** Writes a whole amount as 15. SnakeYAML would mark it with a tag. */
+    private static final class Numbers extends Representer {
+        Numbers(DumperOptions options) {
+            super(options);
+            setDefaultFlowStyle(options.getDefaultFlowStyle());
+            representers.put(BigDecimal.class, amount -> {
+                String text = ((BigDecimal) amount).stripTrailingZeros().toPlainString();
+                return representScalar(text.contains(".") ? Tag.FLOAT : Tag.INT, text);
+            });
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.weir.importers;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 
@@ -15,8 +16,37 @@ import java.util.function.BinaryOperator;
  * @param backendChecksCredentials whether its security is left to the backend
  */
 public record ImportOptions(
-        BinaryOperator<String> fill, String backend, String issuer, String audience, boolean backendChecksCredentials) {
+        BinaryOperator<String> fill,
+        String backend,
+        String issuer,
+        String audience,
+        boolean backendChecksCredentials,
+        Prices prices) {
     public static final ImportOptions NONE = new ImportOptions((text, file) -> text, "", "", "", false);
+
+    /**
+     * @param catalogue for the models of a LiteLLM proxy
+     * @param providers and {@code models} choose from a catalogue that is imported itself. A model may end in a star
+     */
+    public record Prices(Optional<Path> catalogue, List<String> providers, List<String> models) {
+        public static final Prices NONE = new Prices(Optional.empty(), List.of(), List.of());
+
+        boolean includes(String model) {
+            return models.isEmpty()
+                    || models.stream()
+                            .anyMatch(one ->
+                                    one.endsWith("*") ? model.startsWith(one.replace("*", "")) : model.equals(one));
+        }
+    }
+
+    public ImportOptions(
+            BinaryOperator<String> fill,
+            String backend,
+            String issuer,
+            String audience,
+            boolean backendChecksCredentials) {
+        this(fill, backend, issuer, audience, backendChecksCredentials, Prices.NONE);
+    }
 
     String read(Path file) throws IOException {
         return filled(Conversion.read(file), file);

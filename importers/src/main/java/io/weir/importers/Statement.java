@@ -134,6 +134,10 @@ final class Statement {
         reasons.add(why);
     }
 
+    String reasons() {
+        return String.join("; ", reasons);
+    }
+
     /** Has no arguments, which can be secrets. */
     void report(List<Conversion.Line> lines) {
         for (Statement child : children) {
@@ -144,10 +148,7 @@ final class Statement {
             }
             if (!child.name.equals("-") || !child.reasons.isEmpty()) {
                 lines.add(new Conversion.Line(
-                        child.place,
-                        child.name.equals("-") ? name : child.name,
-                        child.verdict,
-                        String.join("; ", child.reasons)));
+                        child.place, child.name.equals("-") ? name : child.name, child.verdict, child.reasons()));
             }
             if (!child.whole) {
                 child.report(lines);

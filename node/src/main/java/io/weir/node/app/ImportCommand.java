@@ -8,10 +8,13 @@ import io.weir.importers.ImportOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,7 +29,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         exitCodeOnExecutionException = 2)
 final class ImportCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "FORMAT", description = "openapi, nginx, kong or haproxy.")
+    @Parameters(index = "0", paramLabel = "FORMAT", description = "openapi, nginx, kong, haproxy, litellm or prices.")
     private String format = "";
 
     @Parameters(index = "1", paramLabel = "FILE", description = "The file to convert.")
@@ -37,7 +40,10 @@ final class ImportCommand implements Callable<Integer> {
             description = "Leave the lines that were taken unchanged or are not needed out of the report.")
     private boolean onlyBad;
 
-    @Option(names = "--env", description = "Replace $${NAME} and $${NAME:-default} from the environment.")
+    @Option(
+            names = "--env",
+            description =
+                    "Replace $${NAME} and $${NAME:-default} from the environment; litellm: also os.environ/NAME, except in keys of providers.")
     private boolean env;
 
     @Option(
@@ -57,7 +63,33 @@ final class ImportCommand implements Callable<Integer> {
             description = "openapi: forward requests without checking their credentials.")
     private boolean backendChecksCredentials;
 
+    @Option(
+            names = "--prices",
+            paramLabel = "FILE",
+            description = "litellm: the catalogue of LiteLLM or models.dev, for the prices of the models.")
+    private @Nullable Path catalogue;
+
+    @Option(
+            names = "--provider",
+            paramLabel = "NAME",
+            split = ",",
+            description = "prices: whose models are taken; default: openai, anthropic, gemini.")
+    private List<String> providers = new ArrayList<>();
+
+    @Option(
+            names = "--model",
+            paramLabel = "NAME",
+            split = ",",
+            description = "prices: only these models. A name may end in *.")
+    private List<String> models = new ArrayList<>();
+
     private ImportOptions options(Conversion.Format known) throws IOException {
+        if (known != Conversion.Format.LITELLM && catalogue != null) {
+            throw new IOException("--prices is for the format litellm");
+        }
+        if (known != Conversion.Format.PRICES && !(providers.isEmpty() && models.isEmpty())) {
+            throw new IOException("--provider and --model are for the format prices");
+        }
         if (known != Conversion.Format.OPENAPI
                 && (backendChecksCredentials || !(backend + issuer + audience).isEmpty())) {
             throw new IOException(
@@ -72,7 +104,8 @@ final class ImportCommand implements Callable<Integer> {
                 backend,
                 issuer,
                 audience,
-                backendChecksCredentials);
+                backendChecksCredentials,
+                new ImportOptions.Prices(Optional.ofNullable(catalogue), providers, models));
     }
 
     @Override
@@ -81,8 +114,8 @@ final class ImportCommand implements Callable<Integer> {
             Conversion.Format known = Stream.of(Conversion.Format.values())
                     .filter(one -> one.name().equalsIgnoreCase(format))
                     .findFirst()
-                    .orElseThrow(() -> new IOException(
-                            "there is no format '" + format + "' (expected openapi, nginx, kong or haproxy)"));
+                    .orElseThrow(() -> new IOException("there is no format '" + format
+                            + "' (expected openapi, nginx, kong, haproxy, litellm or prices)"));
             Conversion result = Conversion.of(known, file, options(known));
             System.out.writeBytes(result.yaml().getBytes(StandardCharsets.UTF_8));
             if (!result.advice().isEmpty()) {
@@ -102,7 +135,9 @@ final class ImportCommand implements Callable<Integer> {
             System.err.println(Stream.of(Conversion.Verdict.values())
                     .map(verdict -> result.count(verdict) + " " + verdict.text)
                     .collect(Collectors.joining(", ")));
-            System.err.println(result.outcome(mistakes));
+            if (known != Conversion.Format.PRICES) {
+                System.err.println(result.outcome(mistakes));
+            }
             return result.count(Conversion.Verdict.NOT_POSSIBLE) == 0 && mistakes.isEmpty() ? 0 : 1;
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("weir: " + e.getMessage());

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,10 +56,15 @@ class ImportTest {
                                 .toString());
     }
 
+    /** {@link ImportModelsTest} has the others. */
+    static Stream<Format> formats() {
+        return Stream.of(Format.values()).filter(format -> format != Format.LITELLM && format != Format.PRICES);
+    }
+
     static Stream<Arguments> sources() {
 
         return Stream.of(
-                        Stream.of(Format.values()).map(format -> Arguments.of(format, "")),
+                        formats().map(format -> Arguments.of(format, "")),
                         Stream.of(Format.KONG, Format.OPENAPI).map(format -> Arguments.of(format, "-fields")),
                         Stream.of(Format.NGINX, Format.HAPROXY, Format.KONG)
                                 .map(format -> Arguments.of(format, "-rules")),
@@ -254,7 +258,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Format.class)
+    @MethodSource("formats")
     void readsFilesAsWindowsSavesThem(Format format) throws IOException {
         Conversion plain = convert(format, source(format));
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
