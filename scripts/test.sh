@@ -198,6 +198,22 @@ run_soak() {
     exit $status
 }
 
+# run_invoice [REQUESTS]
+run_invoice() {
+    failure=2
+    [ $# -le 1 ] || fail "usage: weir test --invoice [REQUESTS]"
+    echo "${1:-10000}" | grep -qxE '[1-9][0-9]{2,6}' || fail "'$1' is no number of requests (expected 100 to 9999999)"
+    command -v npm >/dev/null || install nodejs npm
+    "$root/weir" build
+    # The official clients are installed beside a copy of the scripts.
+    rm -rf "$root/target/invoice/run"
+    mkdir -p "$root/target/invoice/run"
+    cp "$root"/scripts/invoice/* "$root/target/invoice"
+    cd "$root/target/invoice"
+    npm install --no-audit --no-fund --ignore-scripts --silent
+    exec node invoice.mjs "$root/weir" "${1:-10000}"
+}
+
 # run_all_modules MAVEN-ARGUMENT...: Maven would test a module only after those that it uses, and node has the tests that wait most.
 # So one run of Maven tests node, and a second one the other modules beside it.
 run_all_modules() {
@@ -227,6 +243,10 @@ run_tests() {
     --soak)
         shift
         run_soak "$@"
+        ;;
+    --invoice)
+        shift
+        run_invoice "$@"
         ;;
     --fuzz)
         shift
