@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,7 @@ import io.weir.importers.ImportOptions;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The imports of prices and of a LiteLLM proxy. The files have the formats of the public ones, with made-up prices. */
 @Tag("wire")
+@NeedsFeature(MODELS)
 class ImportModelsTest {
     private static final String LITELLM_PRICES =
             """

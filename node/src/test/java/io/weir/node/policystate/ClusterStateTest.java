@@ -173,6 +173,7 @@ class ClusterStateTest {
 
         assertThat(complete.missing()).isEmpty();
         assertThat(complete.total().requests()).isEqualTo(3);
+        assertThat(complete.days()).containsExactly(new SpendReport.Day(day.toString(), "1.750007"));
         assertThat(result(all.get(0).report(byModel)).rows())
                 .containsExactly(new SpendReport.Row("", "large", 2, 12, 4, 7, "1.75", 0));
         assertThat(result(all.get(0).since(start.minusSeconds(86_400), "acme", ""))

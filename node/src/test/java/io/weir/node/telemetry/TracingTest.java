@@ -1,6 +1,7 @@
 package io.weir.node.telemetry;
 
 import static io.weir.node.telemetry.TestCollector.map;
+import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +14,7 @@ import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
@@ -402,5 +404,44 @@ class TracingTest {
         assertThat(decider.request().field("X-Correlation-Id"))
                 .isPresent()
                 .isEqualTo(good.request().field("X-Correlation-Id"));
+    }
+
+    @Test
+    @NeedsFeature(MODELS)
+    void aRequestForAModelHasItsTokensAndItsCost() throws Exception {
+        Telemetry telemetry = Telemetry.start(settings(), "1.2.3");
+        open.push(telemetry);
+        TestBackend provider =
+                TestBackend.saying("{\"model\":\"m-1\",\"usage\":{\"prompt_tokens\":20,\"completion_tokens\":5}}");
+        open.push(provider);
+        TestGateway gateway = TestGateway.reporting(
+                telemetry,
+                FakePorts.NO_LIMITS,
+                AuthFakes.asking(new OutboundCalls(), ref -> new byte[0], Revocations.NONE, Runnable::run),
+                """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:0" }]
+                policies: [{ name: b, budget: { key: all, balance: 100, prices: { m: { input: 1000, output: 2000 } } } }]
+                upstreams: [{ name: provider, endpoints: ["%s"] }]
+                routes: [{ name: all, policies: [b], to: provider }]
+                """
+                        .formatted(provider.address()));
+        open.push(gateway);
+        try (WireClient client = gateway.client()) {
+            client.send("POST /v1/chat/completions HTTP/1.1\r\nHost: a\r\nContent-Length: 13\r\n\r\n{\"model\":\"m\"}")
+                    .answer();
+        }
+
+        Span server = spans(2).get(0);
+        assertThat(map(server.getAttributesList()))
+                .containsEntry("gen_ai.operation.name", "chat")
+                .containsEntry("gen_ai.request.model", "m")
+                .containsEntry("gen_ai.response.model", "m-1")
+                .containsEntry("gen_ai.usage.input_tokens", "20")
+                .containsEntry("gen_ai.usage.output_tokens", "5");
+        assertThat(server.getAttributesList())
+                .filteredOn(attribute -> attribute.getKey().equals("weir.cost"))
+                .map(attribute -> attribute.getValue().getDoubleValue())
+                .containsExactly(0.03);
     }
 }

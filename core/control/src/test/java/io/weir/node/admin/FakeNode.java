@@ -70,6 +70,7 @@ public final class FakeNode implements ClusterView, ConfigService {
 
     public volatile ClusterUsage usage = TestUsage.idle();
     public volatile PolicyStates states = FakeServices.localStates();
+    public volatile SpendReports spending = TestUsage.NO_SPENDING;
     public volatile AdminIssuer issuer = AdminIssuer.NONE;
     public final FakeTokens tokens = new FakeTokens();
     public final FakeAudit audit = new FakeAudit();
@@ -133,7 +134,7 @@ public final class FakeNode implements ClusterView, ConfigService {
         NodeServices all = services.with(Snapshots.class, new Snapshots())
                 .with(NodeCalls.class, logCalls)
                 .with(PolicyStates.class, states)
-                .with(SpendReports.class, TestUsage.NO_SPENDING)
+                .with(SpendReports.class, spending)
                 .with(ClusterUsage.class, usage)
                 .with(ConsumerKeys.class, new ConsumerKeys(consumers.consumers(), () -> config.live()
                         .document()
