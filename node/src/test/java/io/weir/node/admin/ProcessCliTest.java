@@ -212,7 +212,7 @@ class ProcessCliTest {
         } finally {
             reportMillis = 0;
         }
-        awaitOutput("usage --sort p99", "COST\nreport ");
+        awaitOutput("usage --sort p99", "UNITS\nreport ");
         awaitOutput("logs --slower 200ms --route report", "node-1 .*/report");
     }
 

@@ -228,7 +228,7 @@ final class ProcessDashboardTest {
         press("customer-10");
         awaitTile("Requests", consumer.path("requests"));
         awaitCell("Billing", "This month", "Forwarded", consumer.path("forwarded"));
-        awaitCell("Billing", "This month", "Cost", consumer.path("cost"));
+        awaitCell("Billing", "This month", "Units", consumer.path("cost"));
         JsonNode key = api("/v1/consumers/customer-10/keys").at("/keys/0");
         awaitCell("API keys", key.path("name").asText(), "Requests, 24 h", key.path("requests"));
         press("Recent requests");
