@@ -70,8 +70,8 @@ class GuidesTest {
         assertThat(steps).as("steps that start a node").anyMatch(step -> step.command()
                 .contains("weir node"));
 
-        List<String> outputs =
-                List.of(run(steps, shift, page.contains("weir import")).split(END_OF_STEP, -1));
+        boolean imports = steps.stream().anyMatch(step -> step.command().contains("weir import"));
+        List<String> outputs = List.of(run(steps, shift, imports).split(END_OF_STEP, -1));
 
         List<String> wrong = new ArrayList<>();
         for (int i = 0; i < Math.min(steps.size(), outputs.size()); i++) {
