@@ -121,6 +121,7 @@ final class RocksFile implements TableFile {
     }
 
     private static RocksFile open(Path folder, Options options, boolean writable) throws IOException {
+        RocksManifest.check(folder);
         try {
             return new RocksFile(
                     folder,

@@ -137,6 +137,24 @@ class DamagedFilesTest {
         assertThat(refusals).isGreaterThan(200);
     }
 
+    /** The library never returns from some of them. */
+    @Test
+    void aRecordOfAManifestWithAnyOtherTypeIsRefused() throws IOException {
+        Path manifest = files.keySet().stream()
+                .filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
+                .sorted()
+                .findFirst()
+                .orElseThrow();
+        byte[] bytes = Files.readAllBytes(manifest);
+        int secondType = 7 + Byte.toUnsignedInt(bytes[4]) + 6;
+        assertThat(bytes[secondType]).isEqualTo((byte) 1);
+        for (int type = 2; type < 256; type++) {
+            bytes[secondType] = (byte) type;
+            Files.write(manifest, bytes);
+            assertThat(refuses("type " + type)).as("type " + type).isTrue();
+        }
+    }
+
     private boolean refuses(String damage) throws IOException {
         List<Path> before = present();
         try {
