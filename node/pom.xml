@@ -55,7 +55,11 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <groups>faults</groups>
-              <includes combine.self="override"><include>**/ProcessFaultsTest.class</include></includes>
+              <forkCount>1</forkCount>
+              <includes combine.self="override">
+                <include>**/ProcessFaultsTest.class</include>
+                <include>**/ProcessPartitionTest.class</include>
+              </includes>
             </configuration>
           </execution>
         </executions>

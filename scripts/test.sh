@@ -306,7 +306,7 @@ run_tests() {
     wait $linting || { linters=FAILED; cat target/lint.log; }
     build_site >target/site.log 2>&1 || { linters=FAILED; cat target/site.log; }
     # The promises of a cluster under faults include times, so it gets the whole machine.
-    [ -n "$chosen" ] || maven -Pcompiled -Dtest=ProcessFaultsTest "$@" test || tests=FAILED
+    [ -n "$chosen" ] || maven -Pcompiled -Dtest=ProcessFaultsTest,ProcessPartitionTest "$@" test || tests=FAILED
     [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED
     summarize 30
     printf '\nClusters under faults (node/target/faults):\n'

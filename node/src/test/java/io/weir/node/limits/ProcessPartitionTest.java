@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and lost. Clients exceed the limits on all nodes all the time, and the backend counts what is admitted.
  */
 @ExtendWith(ClusterSlot.Alone.class)
+@Tag("faults")
 @Tag("process")
 class ProcessPartitionTest {
 
