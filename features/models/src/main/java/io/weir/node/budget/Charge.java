@@ -50,13 +50,14 @@ record Charge(Map<String, Line> byModel, Set<String> gaps) {
             }
         });
         for (Usage.Step step : usage.steps()) {
-            Price own = step.isOther() && !step.model().isEmpty() ? terms.priceOf(step.model()) : price;
+            boolean ofOther = step.isOther() && !step.model().isEmpty();
+            Price own = ofOther ? terms.priceOf(step.model()) : price;
             if (own == null) {
                 gaps.add("the provider has also run the model " + step.model()
                         + ", which has no price; add it to prices");
             }
             Line line = ofTokens(step, own == null ? price : own, usage.tiers().values(), gaps);
-            lines.merge(step.isOther() && !step.model().isEmpty() ? step.model() : model, line, Line::plus);
+            lines.merge(ofOther ? step.model() : model, line, Line::plus);
         }
         return new Charge(lines, gaps);
     }
@@ -114,9 +115,5 @@ record Charge(Map<String, Line> byModel, Set<String> gaps) {
                 Line.of(BigDecimal.valueOf(Math.max(0, minimum - amount()))),
                 Line::plus);
         return new Charge(raised, gaps);
-    }
-
-    Line total() {
-        return byModel.values().stream().reduce(Line.of(BigDecimal.ZERO), Line::plus);
     }
 }
