@@ -22,6 +22,7 @@ import java.util.Set;
  * @param healthAddress a plaintext health endpoint in addition to the admin API; port 0 is ephemeral
  * @param shutdownDelay how long listeners keep accepting after SIGTERM while the node reports not ready
  * @param isolated the behaviour while no majority is reachable
+ * @param region empty if the node has none
  * @param maxLag of an event loop, above which it sheds load; 0 for never
  * @param kubernetes empty unless the controller is enabled
  */
@@ -41,6 +42,7 @@ public record NodeSettings(
         Duration shutdownDelay,
         IsolationMode isolated,
         String zone,
+        String region,
         Dns dns,
         OtlpSettings otlp,
         long usageMaxBytes,
@@ -77,6 +79,7 @@ public record NodeSettings(
                 Optional.empty(),
                 Duration.ZERO,
                 IsolationMode.SERVE,
+                "",
                 "",
                 new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)),
                 OtlpSettings.OFF,
@@ -115,6 +118,7 @@ public record NodeSettings(
                 shutdownDelay,
                 isolated,
                 zone,
+                region,
                 dns,
                 otlp,
                 usageMaxBytes,

@@ -63,13 +63,14 @@ public final class NodeSettingsReader {
                     "The node's [role](operate/scaling.md#roles). A `core` node always votes. An `edge` node never does, and needs no"
                             + " lasting disk. With `auto`, the cluster chooses.");
 
-    /** Kubernetes sets the variable to an empty text if the pod has no label for its zone. */
-    private static final Setting<String> ZONE = SETTINGS.value(
-                    "node.zone",
-                    ValueType.text(
-                            "name",
-                            zone -> zone.isEmpty() ? Optional.of(zone) : ValueParsers.name(zone),
-                            ValueParsers.NAME))
+    /** Kubernetes sets a variable to an empty text if the pod lacks the label. */
+    private static final ValueType<String> LOCATION = ValueType.text(
+            "name", name -> name.isEmpty() ? Optional.of(name) : ValueParsers.name(name), ValueParsers.NAME);
+
+    private static final Setting<String> REGION = SETTINGS.value("node.region", LOCATION)
+            .about("The node's [region](operate/regions.md). Regions take effect once every member has one.");
+
+    private static final Setting<String> ZONE = SETTINGS.value("node.zone", LOCATION)
             .about(
                     "The node prefers the endpoints that have this [`zone`](reference/upstreams.md). An empty text is no zone.");
 
@@ -156,6 +157,7 @@ public final class NodeSettingsReader {
                 reader.get(DELAY),
                 reader.get(ISOLATED),
                 reader.find(ZONE).orElse(""),
+                reader.find(REGION).orElse(""),
                 dns(reader),
                 new OtlpSettingsReader(reader).read(name, accessLog.to() instanceof NodeSettings.Target.Otlp, warnings),
                 reader.get(MAX_DISK),

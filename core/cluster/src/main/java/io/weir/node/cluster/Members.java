@@ -50,6 +50,8 @@ public final class Members {
 
     public static final String ZONE_ROLE = "zone:";
 
+    public static final String REGION_ROLE = "region:";
+
     /** The member has {@code weir.kubernetes.enabled}. */
     public static final String KUBERNETES_ROLE = "kubernetes";
 
@@ -70,6 +72,7 @@ public final class Members {
     private final List<Member> members;
     private final List<Member> cores;
     private final int reachableCores;
+    private final String region;
     private final Set<Member> unreachable;
     private final @Nullable Address leader;
     private final Set<String> ended;
@@ -98,6 +101,8 @@ public final class Members {
         this.unreachable = unreachable;
         this.leader = leader;
         this.cores = where(member -> isCore(member));
+        String own = configuredRegion(self);
+        this.region = own.isEmpty() || members.stream().map(Members::configuredRegion).anyMatch(String::isEmpty) ? "" : own;
         this.reachableCores = (int) cores.stream()
                 .filter(core -> isReachable(core)
                         && (voters.isEmpty()
@@ -325,6 +330,39 @@ public final class Members {
     /** The member's {@code weir.node.zone}; empty if it has none. */
     public static String zone(Member member) {
         return roleValue(member, ZONE_ROLE).orElse("");
+    }
+
+    /** The member's {@code weir.node.region}, whether or not regions are in effect; empty if it has none. */
+    public static String configuredRegion(Member member) {
+        return roleValue(member, REGION_ROLE).orElse("");
+    }
+
+    /**
+     * Whether regions are in effect: this node and all members have one. No release before 0.5.0 is then among the members. Nodes
+     * learn of a change at different times.
+     */
+    public boolean hasRegions() {
+        return !region.isEmpty();
+    }
+
+    /** This node's region; empty unless {@link #hasRegions}. */
+    public String region() {
+        return region;
+    }
+
+    /** Empty unless {@link #hasRegions}. */
+    public String region(Member member) {
+        return hasRegions() ? configuredRegion(member) : "";
+    }
+
+    /** Whether the member is in this node's region. Without regions, all are. */
+    public boolean isNear(Member member) {
+        return region(member).equals(region);
+    }
+
+    /** The members of this node's region, or all without regions. Do not ask the result about majorities or releases. */
+    public Members near() {
+        return hasRegions() ? new Members(self, where(this::isNear), unreachable, leader, ended, voters, knowsEdges) : this;
     }
 
     private static Optional<String> roleValue(Member member, String prefix) {

@@ -180,6 +180,9 @@ public final class Membership {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(Members.ZONE_ROLE + settings.zone());
+        if (!settings.region().isEmpty()) {
+            roles.add(Members.REGION_ROLE + settings.region());
+        }
         roles.addAll(Release.ownRoles());
         roles.addAll(ofPlugins);
         if (settings.kubernetes().isPresent()) {

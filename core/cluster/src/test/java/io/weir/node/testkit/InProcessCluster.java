@@ -95,6 +95,27 @@ public final class InProcessCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** The same, with one core node for each entry of {@code regions}. An empty text is no region. */
+    public static InProcessCluster inRegions(List<String> regions, Path directory, Consumer<ActorSystem<Void>> beforeJoining) {
+        InProcessCluster cluster = new InProcessCluster(directory, beforeJoining);
+        regions.forEach(region -> cluster.join(inRegion(region)));
+        cluster.awaitMembers(regions.size());
+        cluster.awaitVoters();
+        return cluster;
+    }
+
+    /** Settings for {@link #grow(String)}. */
+    public static String inRegion(String region) {
+        return "pekko.cluster.roles = [\"" + String.join("\", \"", rolesIn(region)) + "\"]\n";
+    }
+
+    /** Roles for {@link #startEdge(Supplier, List)}. */
+    public static List<String> rolesIn(String region) {
+        List<String> roles = new ArrayList<>(Release.ownRoles());
+        roles.add(Members.REGION_ROLE + region);
+        return roles;
+    }
+
     public ActorSystem<Void> system(int index) {
         return systems.get(index);
     }
