@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
 /**
@@ -33,6 +27,7 @@ public final class Namespaces implements AutoCloseable {
     private static final List<String> UNSHARE = List.of("unshare", "--map-root-user", "--net");
     private static final Path OWN = Path.of("/proc/self/ns/net");
     private static final String OUTSIDE = "weir.outer-namespace";
+    private static final String THROUGH_LINK = "priority 2 table 100";
 
     /** One process holds the namespace of each host. */
     private final List<Process> hosts = new ArrayList<>();
@@ -151,54 +146,49 @@ public final class Namespaces implements AutoCloseable {
         add(fromTo, "priority 1 blackhole");
     }
 
-    /** Holds back the packets from one host to another, until {@link #heal}. Not every kernel has netem, so a relay does it. Call once. */
+    /** Holds back the packets from one host to another, until {@link #heal}. Call once. */
     public void delay(BiPredicate<Integer, Integer> fromTo, Duration delay) throws IOException {
-        DatagramSocket relay = new DatagramSocket(0, InetAddress.getByName(ROUTER));
-        relay.setReceiveBufferSize(1 << 22);
-        ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
-        threads.execute(() -> echo(relay, threads, delay));
-        shell(
-                List.of(),
-                "ip tuntap add mode tun name slow; ip link set slow up; ip route add default dev slow table 100");
-        Process tunnel = builder(
-                        List.of("socat", "TUN,tun-name=slow,iff-no-pi", "UDP4:" + ROUTER + ":" + relay.getLocalPort()))
-                .start();
-        closers.addAll(List.of(tunnel::destroy, relay::close, threads::shutdownNow));
-        Await.until(() -> "the relay runs", () -> failure(List.of("sh", "-c", "ip link show slow | grep LOWER_UP"))
-                .isEmpty());
-        add(fromTo, "priority 2 table 100");
+        connect(new SlowLink(delay, Duration.ZERO, 0, 0));
+        add(fromTo, THROUGH_LINK);
     }
 
-    private static void echo(DatagramSocket relay, ScheduledExecutorService later, Duration delay) {
-        try {
-            while (true) {
-                DatagramPacket packet = new DatagramPacket(new byte[1500], 1500);
-                relay.receive(packet);
-                later.schedule(
-                        () -> {
-                            relay.send(packet);
-                            return packet;
-                        },
-                        delay.toNanos(),
-                        TimeUnit.NANOSECONDS);
-            }
-        } catch (IOException closed) {
-            // The end of the test.
-        }
+    /** Sends the packets from one host to another through the link, also after {@link #heal}. Call once. */
+    public void route(BiPredicate<Integer, Integer> fromTo, SlowLink link) throws IOException {
+        connect(link);
+        change("add", rules(fromTo, THROUGH_LINK));
+    }
+
+    private void connect(SlowLink link) throws IOException {
+        shell(
+                List.of(),
+                "ip tuntap add mode tun name slow; ip link set slow txqueuelen 10000 up; ip route add default dev slow table 100");
+        Process tunnel = builder(List.of(
+                        "socat",
+                        "TUN,tun-name=slow,iff-no-pi",
+                        "UDP4:" + ROUTER + ":" + link.port() + ",rcvbuf=4194304"))
+                .start();
+        closers.addAll(List.of(tunnel::destroy, link::close));
+        Await.until(() -> "the relay runs", () -> failure(List.of("sh", "-c", "ip link show slow | grep LOWER_UP"))
+                .isEmpty());
     }
 
     private void add(BiPredicate<Integer, Integer> fromTo, String action) {
-        List<String> added = new ArrayList<>();
-        for (int from = 0; from < size(); from++) {
-            for (int to = 0; to < size(); to++) {
-                if (from != to && fromTo.test(from, to)) {
-                    added.add("iif host" + from + " to 10.0." + to + ".0/24 " + action);
-                }
-            }
-        }
+        List<String> added = rules(fromTo, action);
         added.removeAll(rules);
         rules.addAll(added);
         change("add", added);
+    }
+
+    private List<String> rules(BiPredicate<Integer, Integer> fromTo, String action) {
+        List<String> all = new ArrayList<>();
+        for (int from = 0; from < size(); from++) {
+            for (int to = 0; to < size(); to++) {
+                if (from != to && fromTo.test(from, to)) {
+                    all.add("iif host" + from + " to 10.0." + to + ".0/24 " + action);
+                }
+            }
+        }
+        return all;
     }
 
     public void heal() {

@@ -102,7 +102,8 @@ public final class Members {
         this.leader = leader;
         this.cores = where(member -> isCore(member));
         String own = configuredRegion(self);
-        this.region = own.isEmpty() || members.stream().map(Members::configuredRegion).anyMatch(String::isEmpty) ? "" : own;
+        this.region =
+                own.isEmpty() || members.stream().map(Members::configuredRegion).anyMatch(String::isEmpty) ? "" : own;
         this.reachableCores = (int) cores.stream()
                 .filter(core -> isReachable(core)
                         && (voters.isEmpty()
@@ -362,7 +363,9 @@ public final class Members {
 
     /** The members of this node's region, or all without regions. Do not ask the result about majorities or releases. */
     public Members near() {
-        return hasRegions() ? new Members(self, where(this::isNear), unreachable, leader, ended, voters, knowsEdges) : this;
+        return hasRegions()
+                ? new Members(self, where(this::isNear), unreachable, leader, ended, voters, knowsEdges)
+                : this;
     }
 
     private static Optional<String> roleValue(Member member, String prefix) {

@@ -96,7 +96,8 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     /** The same, with one core node for each entry of {@code regions}. An empty text is no region. */
-    public static InProcessCluster inRegions(List<String> regions, Path directory, Consumer<ActorSystem<Void>> beforeJoining) {
+    public static InProcessCluster inRegions(
+            List<String> regions, Path directory, Consumer<ActorSystem<Void>> beforeJoining) {
         InProcessCluster cluster = new InProcessCluster(directory, beforeJoining);
         regions.forEach(region -> cluster.join(inRegion(region)));
         cluster.awaitMembers(regions.size());
