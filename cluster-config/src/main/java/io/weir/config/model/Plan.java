@@ -37,8 +37,9 @@ public record Plan(
     /**
      * @param amount in millionths
      * @param period its number of requests is not used
+     * @param credit see {@link Policy#sumCredit}
      */
-    public record Budget(long amount, Policy.Quota period) {}
+    public record Budget(long amount, Policy.Quota period, double credit) {}
 
     /**
      * What a month costs. Money is in millionths.

@@ -86,6 +86,11 @@ public interface Policy {
         return Optional.empty();
     }
 
+    /** The part of each of its shared sums that all nodes together hold as credit; 0 if it is not set. */
+    default double sumCredit() {
+        return 0;
+    }
+
     /** What it counts for longer than a moment. */
     default List<Counts> counts() {
         return List.of();
@@ -254,8 +259,12 @@ public interface Policy {
         }
     }
 
-    /** A number of requests in each calendar period of a time zone. */
-    record Quota(long requests, Per per, ZoneId zone) {
+    /**
+     * A number of requests in each calendar period of a time zone.
+     *
+     * @param credit the part of them that all nodes together hold; 0 if it is not set
+     */
+    record Quota(long requests, Per per, ZoneId zone, double credit) {
         public enum Per {
             MINUTE,
             HOUR,

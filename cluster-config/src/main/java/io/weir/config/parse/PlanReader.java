@@ -98,7 +98,8 @@ final class PlanReader {
     private static Plan.Budget budget(MappingReader fields) {
         Plan.Budget budget = new Plan.Budget(
                 fields.about("The amount for each period.").required("amount", ValueTypes.MONEY, 0L),
-                RateLimitReader.period(fields, 0));
+                RateLimitReader.period(fields, 0),
+                RateLimitReader.credit(fields, "at most 1 %, for 10 s"));
         fields.end();
         return budget;
     }

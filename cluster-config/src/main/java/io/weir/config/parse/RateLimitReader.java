@@ -47,6 +47,12 @@ public final class RateLimitReader {
                     new Syntax.Text("", "admit"))
             .spelledBy(EnumNames::of);
 
+    private static final ValueType<Double> CREDIT = ValueType.of(
+                    text -> Units.share(text).filter(share -> share >= 0.001 && share <= 0.1),
+                    "a share from 0.1% to 10%, such as 3%",
+                    new Syntax.Text("0.1% to 10%", "\\s*0*(?:10(?:\\.0+)?|[1-9](?:\\.\\d+)?|0\\.[1-9]\\d*)\\s*%\\s*"))
+            .spelledBy(Units::share);
+
     private RateLimitReader() {}
 
     static Policy.RateLimit read(String name, MappingReader fields) {
@@ -210,8 +216,18 @@ public final class RateLimitReader {
                                         "a whole number from " + min + ", of up to 15 digits",
                                         new Syntax.Text("whole number", "[0-9]{1,15}")),
                                 min));
+        double credit = credit(fields, "0.1 %, for 30 s");
         fields.end();
-        return quota;
+        return new Policy.Quota(quota.requests(), quota.per(), quota.zone(), credit);
+    }
+
+    /** The field {@code credit}; 0 without it. */
+    public static double credit(MappingReader fields, String byDefault) {
+        return fields.about(
+                        "The part that all nodes together hold as [credit](reference/credit.md). It determines how long"
+                                + " a region serves while it is cut off, and what a crash costs.",
+                        byDefault)
+                .valueOr("credit", CREDIT, 0.0);
     }
 
     /** The fields {@code per} and {@code zone}. */
@@ -225,7 +241,8 @@ public final class RateLimitReader {
                                 "zone",
                                 ValueType.text(
                                         "time zone", RateLimitReader::zone, "a time zone such as Europe/Zurich or UTC"),
-                                ZoneOffset.UTC));
+                                ZoneOffset.UTC),
+                0);
     }
 
     private static Optional<Long> requests(String text, long min) {

@@ -59,6 +59,7 @@ final class BudgetReader {
                                         "required without `balance`")
                                 .required("amount", AMOUNT, 0L),
                 prepaid ? Optional.empty() : Optional.of(RateLimitReader.period(fields, 0)),
+                RateLimitReader.credit(fields, "at most 1 %, for 10 s"),
                 plans,
                 amounts(fields, keys),
                 prices(fields),
