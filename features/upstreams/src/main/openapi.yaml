@@ -47,7 +47,7 @@ GET /v1/registrations:
 
 PUT /v1/upstreams/{upstream}/registrations/{address}:
   id: register
-  query: {ttl: {required: true, description: 1s to 7d}, weight: 0 to 1000, zone: zone of the endpoint}
+  query: {ttl: {required: true, description: 1s to 7d}, weight: 0 to 1000, zone: zone of the endpoint, region: region of the endpoint}
   responses:
     200: {description: 'adds an endpoint for a time, or renews it', application/json: RegistrationChanged}
     202: {description: 'stored, but not confirmed by all nodes', application/json: RegistrationChanged}

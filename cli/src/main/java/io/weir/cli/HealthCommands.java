@@ -50,6 +50,7 @@ final class HealthCommands {
             "balance",
             "protocol",
             "protocols",
+            "region",
             "zone");
 
     private static final int QUICK_POLLS = 10;

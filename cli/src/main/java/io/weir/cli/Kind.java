@@ -19,7 +19,7 @@ enum Kind {
             "node",
             "cluster",
             "members",
-            "NODE=name role status reachable revision leader address | zone HEALTH-VIEW=healthView",
+            "NODE=name region? role status reachable revision leader address | zone HEALTH-VIEW=healthView",
             "name"),
     ROUTES(
             "route",
@@ -32,7 +32,7 @@ enum Kind {
             "endpoint",
             "upstreams",
             "upstreams",
-            "upstream endpoint usable draining weight IN-FLIGHT=inFlight reasons problem | probers",
+            "upstream endpoint region? usable draining weight IN-FLIGHT=inFlight reasons problem | probers",
             "upstream",
             "endpoint"),
     CONSUMERS(
@@ -92,7 +92,7 @@ enum Kind {
             "registration",
             "registrations",
             "registrations",
-            "upstream address weight zone expires",
+            "upstream address weight region? zone expires",
             "upstream",
             "address"),
     ROLLOUTS(
@@ -212,7 +212,9 @@ enum Kind {
                 item.path("usable").asInt() == 0
                         || Json.list(item.path("endpoints")).stream().anyMatch(ENDPOINTS::isBad);
             case ENDPOINTS ->
-                !item.path("usable").asBoolean() || item.path("draining").asBoolean() || item.has("problem");
+                !item.path("usable").asBoolean() && !item.has("outOfReach")
+                        || item.path("draining").asBoolean()
+                        || item.has("problem");
             case CERTIFICATES ->
                 !Json.text(item, "problem").isEmpty()
                         || Json.text(item, "order/state").equals("failed")
@@ -336,7 +338,7 @@ enum Kind {
                         .put(
                                 "usable",
                                 Json.list(item.path("endpoints")).stream()
-                                        .filter(endpoint -> !ENDPOINTS.isBad(endpoint))
+                                        .filter(endpoint -> !ENDPOINTS.isBad(endpoint) && !endpoint.has("outOfReach"))
                                         .count());
             case CONSUMERS ->
                 item.put("apiKeys", item.at("/value/api-keys").size())

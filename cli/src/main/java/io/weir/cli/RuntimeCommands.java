@@ -59,6 +59,7 @@ final class RuntimeCommands {
                         new Option("--ttl DURATION", "required; from 1s to 7d"),
                         new Option("--weight N", "default: 1"),
                         new Option("--zone NAME", "default: none"),
+                        new Option("--region NAME", "default: none"),
                         Command.OUTPUT),
                 new Command(
                         "maintenance",
@@ -151,7 +152,8 @@ final class RuntimeCommands {
         JsonNode result = call.api()
                 .send(
                         "PUT",
-                        call.withQuery(Endpoint.of(call.operand(0)).path("registrations"), "ttl", "weight", "zone"));
+                        call.withQuery(
+                                Endpoint.of(call.operand(0)).path("registrations"), "ttl", "weight", "zone", "region"));
         return applied(call, result, call.operand(0) + " is registered until " + Json.text(result, "expires"));
     }
 

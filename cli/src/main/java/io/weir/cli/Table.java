@@ -1,13 +1,16 @@
 package io.weir.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
 
 /**
  * Aligned columns of JSON objects.
  *
- * @param columns separated by spaces, each {@code field} or {@code HEADING=path/of/field}; those after {@code |} need {@code -o wide}
+ * @param columns separated by spaces, each {@code field} or {@code HEADING=path/of/field}; those after {@code |} need {@code -o wide}.
+ *     One that ends with {@code ?} is left out unless an item has a value for it
  */
 record Table(String columns) {
     /** Longer cells shift the rest of their own row only. */
@@ -18,8 +21,12 @@ record Table(String columns) {
     }
 
     void print(Invocation call, Iterable<JsonNode> items, Predicate<JsonNode> bad) {
-        String[] shown =
+        String[] wanted =
                 (call.format().equals("wide") ? columns.replace("| ", "") : columns.split("\\|")[0]).split(" ");
+        String[] shown = Arrays.stream(wanted)
+                .filter(column -> !column.endsWith("?") || hasValue(items, column))
+                .map(column -> column.replace("?", ""))
+                .toArray(String[]::new);
         String[] headings = new String[shown.length];
         int[] widths = new int[shown.length];
         for (int i = 0; i < shown.length; i++) {
@@ -36,6 +43,12 @@ record Table(String columns) {
         for (JsonNode item : items) {
             call.terminal().print(line(cells(item, shown), widths), bad.test(item));
         }
+    }
+
+    private static boolean hasValue(Iterable<JsonNode> items, String optional) {
+        String field = optional.substring(optional.indexOf('=') + 1, optional.length() - 1);
+        return StreamSupport.stream(items.spliterator(), false)
+                .anyMatch(item -> !Json.text(item, field).isEmpty());
     }
 
     private static String[] cells(JsonNode item, String[] columns) {

@@ -83,7 +83,7 @@ final class TrafficCommands {
                         TrafficCommands::usage,
                         new Option(
                                 "--by KEYS",
-                                "route (default), consumer, key, api, version, upstream, endpoint, method, status, outcome; with commas"),
+                                "route (default), consumer, key, api, version, upstream, endpoint, method, status, outcome, region; with commas"),
                         FROM,
                         TO,
                         ZONE,
@@ -96,6 +96,7 @@ final class TrafficCommands {
                         STATUS,
                         new Option("--api NAME", "only this API"),
                         new Option("--key NAME", "only this API key; see weir key list"),
+                        new Option("--region NAME", "only the requests to the nodes of this region"),
                         new Option(
                                 "--outcome forwarded|cached|denied|unrouted|failed|local",
                                 "only requests that the gateway handled so"),
@@ -242,7 +243,8 @@ final class TrafficCommands {
                 "status",
                 "api",
                 "key",
-                "outcome");
+                "outcome",
+                "region");
         if (call.format().equals("csv")) {
             Api.Response csv = call.api().send("GET", target + "&format=csv", Map.of(), "");
             call.terminal().printLines(csv.body());

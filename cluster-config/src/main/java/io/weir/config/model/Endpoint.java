@@ -10,10 +10,17 @@ import java.util.Optional;
  * @param weight 1 to 1000; 0 takes no new traffic
  * @param priority lower numbers are used first
  * @param zone empty if not set
+ * @param region empty if not set
  * @param probePort takes the place of {@code health.active.port}
  */
 public record Endpoint(
-        Kind kind, HostPort address, int weight, int priority, String zone, Optional<Integer> probePort) {
+        Kind kind,
+        HostPort address,
+        int weight,
+        int priority,
+        String zone,
+        String region,
+        Optional<Integer> probePort) {
     /** The priority of {@code backup: true}: after all that a configuration and an SRV record can add up to. */
     public static final int BACKUP = 100_000;
 
@@ -26,11 +33,15 @@ public record Endpoint(
     }
 
     public Endpoint(Kind kind, HostPort address, int weight, int priority, String zone) {
-        this(kind, address, weight, priority, zone, Optional.empty());
+        this(kind, address, weight, priority, zone, "", Optional.empty());
     }
 
     public Endpoint(HostPort address, int weight) {
         this(Kind.HOST, address, weight, 0, "");
+    }
+
+    public Endpoint inRegion(String name) {
+        return new Endpoint(kind, address, weight, priority, zone, name, probePort);
     }
 
     /** The address as it is written in a configuration. */

@@ -141,6 +141,7 @@ final class UpstreamReader {
                 credentials);
         fields.reserved("metadata", "subset")
                 .elsewhere("zone", "zone of an endpoint")
+                .elsewhere("region", "region of an endpoint")
                 .elsewhere("priorities", "priority of an endpoint")
                 .elsewhere("discovery", "a DNS name in endpoints, or registrations")
                 .elsewhere("mirror", "mirror of a route")
@@ -208,6 +209,9 @@ final class UpstreamReader {
         String zone = fields.about("A node prefers the endpoints in its own `weir.node.zone` while at least"
                         + " half of their weight is healthy. This does not apply to `hash`.")
                 .valueOr("zone", ValueTypes.NAME, "");
+        String region = fields.about("A node with another `weir.node.region` uses the endpoint only to"
+                        + " [fail over](reference/balancing.md#regions).")
+                .valueOr("region", ValueTypes.NAME, "");
         Optional<Integer> probePort = HealthReader.port(
                 fields.about(
                         "The port of this endpoint's [probes](reference/health.md), as for"
@@ -221,7 +225,7 @@ final class UpstreamReader {
             fields.mistake(
                     "priority", "is set for a backup, which comes after all priorities", "one of backup and priority");
         }
-        return new Endpoint(address.kind(), address.address(), weight, priority, zone, probePort);
+        return new Endpoint(address.kind(), address.address(), weight, priority, zone, region, probePort);
     }
 
     private static Optional<Endpoint> address(String text) {

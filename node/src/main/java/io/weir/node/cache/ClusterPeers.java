@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discovers peer caches. Each member replies to a call with its port and access token. Also broadcasts invalidations
- * caused by unsafe methods. Thread-safe.
+ * Discovers the peer caches of this node's region. Each member replies to a call with its port and access token. Also broadcasts invalidations
+ * caused by unsafe methods, to all regions. Thread-safe.
  */
 public final class ClusterPeers implements PeerDirectory {
     private static final Duration RETRY = Duration.ofMillis(300);
@@ -143,7 +143,7 @@ public final class ClusterPeers implements PeerDirectory {
     }
 
     private synchronized void discover() {
-        Members view = Members.of(system);
+        Members view = Members.of(system).near();
         Member self = view.self();
         List<String> members = new ArrayList<>();
         Map<String, PeerPlan> reachable = new HashMap<>();

@@ -265,4 +265,28 @@ final class ClusterPeersTest {
             }
         }
     }
+
+    @Test
+    void eachRegionHasItsOwnOwners() {
+        AtomicLong fetches = new AtomicLong();
+        try (TestBackend backend = TestBackend.answering(request -> {
+                    fetches.incrementAndGet();
+                    return answer("x");
+                });
+                InProcessCluster cluster =
+                        InProcessCluster.inRegions(List.of("eu", "eu", "us"), directory, system -> {})) {
+            List<Node> nodes = IntStream.range(0, 3)
+                    .mapToObj(i -> new Node(cluster.system(i), document(backend)))
+                    .toList();
+            try {
+                awaitAll(nodes.subList(0, 2), 2);
+                awaitAll(nodes.subList(2, 3), 1);
+                nodes.forEach(node -> assertThat(get(node, "/a").body()).isEqualTo("x"));
+
+                assertThat(fetches).hasValue(2);
+            } finally {
+                nodes.forEach(node -> node.gateway.close());
+            }
+        }
+    }
 }

@@ -44,7 +44,7 @@ class StatusResourceTest {
     }
 
     private static HealthService.Outage outage(String upstream, int endpoints) {
-        return new HealthService.Outage(upstream, endpoints, Map.of("b:80", "connection refused"), NOW);
+        return new HealthService.Outage(upstream, endpoints, Map.of("b:80", "connection refused"), NOW, false);
     }
 
     @ParameterizedTest

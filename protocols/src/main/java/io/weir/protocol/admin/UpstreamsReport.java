@@ -1,8 +1,9 @@
 package io.weir.protocol.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
-/** {@code GET /v1/upstreams}: the queried node's view, on which all nodes converge. */
+/** {@code GET /v1/upstreams}: the queried node's view, on which all nodes of its region converge. */
 public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
     public UpstreamsReport {
         upstreams = List.copyOf(upstreams);
@@ -27,9 +28,11 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
     /**
      * @param endpoint {@code host:port}
      * @param reduced it is usable, but the queried node gives it less than its weight
-     * @param inFlight active exchanges across the cluster
+     * @param inFlight active exchanges of all nodes, or of those in the queried node's region
      * @param reasons why it is unusable, draining or reduced
      * @param probers the members that probe it
+     * @param region absent if it has none
+     * @param outOfReach it is in another region, and no probe from the queried node's region has passed; absent if false
      */
     public record Endpoint(
             String endpoint,
@@ -39,7 +42,9 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
             boolean reduced,
             int inFlight,
             List<String> reasons,
-            List<String> probers) {
+            List<String> probers,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String region,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean outOfReach) {
         public Endpoint {
             reasons = List.copyOf(reasons);
             probers = List.copyOf(probers);

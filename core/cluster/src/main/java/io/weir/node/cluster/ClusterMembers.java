@@ -42,7 +42,8 @@ public final class ClusterMembers implements ClusterView {
                         members.isSelf(member),
                         members.isLeader(member),
                         Members.isCore(member),
-                        Members.zone(member)))
+                        Members.zone(member),
+                        Members.configuredRegion(member)))
                 .sorted(Comparator.comparing(ClusterView.Node::address))
                 .toList();
     }

@@ -56,6 +56,7 @@ public interface ClusterView {
      * @param self whether it is this node
      * @param leader whether it is the cluster leader
      * @param zone empty if it has none
+     * @param region its setting, whether or not regions are in effect; empty if it has none
      */
     record Node(
             String name,
@@ -65,5 +66,6 @@ public interface ClusterView {
             boolean self,
             boolean leader,
             boolean core,
-            String zone) {}
+            String zone,
+            String region) {}
 }

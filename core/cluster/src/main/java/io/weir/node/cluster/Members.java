@@ -368,6 +368,25 @@ public final class Members {
                 : this;
     }
 
+    /**
+     * The members that share what they observe of endpoints: those with this node's {@link #configuredRegion}. Unlike {@link #near},
+     * this stays so when a member without a region joins, because nodes must not judge endpoints that they cannot reach. Release
+     * 0.4.0 expects the reports of all.
+     */
+    public Members observers() {
+        String own = configuredRegion(self);
+        return members.stream().allMatch(Release.V0_5_0::isReachedBy)
+                ? new Members(
+                        self,
+                        where(member -> configuredRegion(member).equals(own)),
+                        unreachable,
+                        leader,
+                        ended,
+                        voters,
+                        knowsEdges)
+                : this;
+    }
+
     private static Optional<String> roleValue(Member member, String prefix) {
         return member.getRoles().stream()
                 .filter(role -> role.startsWith(prefix))

@@ -35,7 +35,7 @@ final class MembersLogTest {
             "gateway-1", cluster, lost, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
-        return new ClusterView.Node(name, address, status, reachable, self, false, true, "");
+        return new ClusterView.Node(name, address, status, reachable, self, false, true, "", "");
     }
 
     private List<String> after(boolean alone, ClusterView.Node... others) {
@@ -61,7 +61,7 @@ final class MembersLogTest {
 
     @Test
     void aKilledEdgeNodeIsListedForAnHour() {
-        after(false, new ClusterView.Node("edge-1", "10.0.0.5:7400", "up", false, false, false, false, ""));
+        after(false, new ClusterView.Node("edge-1", "10.0.0.5:7400", "up", false, false, false, false, "", ""));
         after(false, node("gateway-9", "10.0.0.9:7400", "up", true, false));
         assertThat(lost.at(Instant.now())).containsOnlyKeys("edge-1");
         assertThat(lost.at(Instant.now().plusSeconds(3700))).isEmpty();

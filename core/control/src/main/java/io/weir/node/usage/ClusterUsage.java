@@ -98,7 +98,7 @@ public final class ClusterUsage implements AutoCloseable {
     /** Stands for the rarest values of a dimension when there are too many. */
     public static final String OTHER = "(other)";
 
-    /** {@code STATUS} is the class, such as {@code 5xx}. {@code ENDPOINT} is only kept by the minute, and not by consumer. {@code KEY} is the name of an API key. */
+    /** {@code STATUS} is the class, such as {@code 5xx}. {@code ENDPOINT} is only kept by the minute, and not by consumer. {@code KEY} is the name of an API key. {@code REGION} is that of the node. */
     public enum Dimension {
         API,
         VERSION,
@@ -109,7 +109,8 @@ public final class ClusterUsage implements AutoCloseable {
         METHOD,
         STATUS,
         KEY,
-        OUTCOME
+        OUTCOME,
+        REGION
     }
 
     /** What the gateway did with a request. {@code LOCAL} is any other response of its own, such as a file or a redirect. {@code UNROUTED} requests have lost their route in a recent change. */
@@ -225,7 +226,7 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Without a log, and so without daily counts. */
     public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
-        this(folder, maxBytes, calls, clock, Optional.empty(), ConsumerKeys.NONE);
+        this(folder, maxBytes, calls, clock, Optional.empty(), ConsumerKeys.NONE, "");
     }
 
     /** Answers other nodes at once; periodic work begins with {@link #start}. */
@@ -235,14 +236,15 @@ public final class ClusterUsage implements AutoCloseable {
             NodeCalls calls,
             InstantSource clock,
             Optional<DailyUsage> daily,
-            ConsumerKeys consumerKeys)
+            ConsumerKeys consumerKeys,
+            String region)
             throws IOException {
         this.consumerKeys = consumerKeys;
         this.daily = daily;
         calls.serve(FLUSH, any -> flushDaily());
         this.calls = calls;
         this.clock = clock;
-        collector = new UsageCollector(clock, daily);
+        collector = new UsageCollector(clock, daily, region);
         store = new UsageStore(folder, maxBytes, clock);
         replicator = new UsageReplicator(collector, store, calls, disk, this::compactSoon);
         crashes = new CrashLog(folder, calls, disk, clock);

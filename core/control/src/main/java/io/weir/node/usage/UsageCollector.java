@@ -19,11 +19,12 @@ final class UsageCollector {
     private static final int MAX_TAPS = 16;
 
     private final InstantSource clock;
+    private final String region;
     private final @Nullable DailyUsage daily;
     private final List<UsageQueue> queues = new CopyOnWriteArrayList<>();
     private final List<UsageTable> taps = new ArrayList<>();
     private final List<Content> unsaved = new ArrayList<>();
-    private UsageTable current = new UsageTable();
+    private UsageTable current;
     private long minute;
     private long second;
     private long encodedRequests;
@@ -33,7 +34,9 @@ final class UsageCollector {
     /** Nothing else ever counts under this number, not even this node after a restart. */
     private long origin = newOrigin();
 
-    UsageCollector(InstantSource clock, Optional<DailyUsage> daily) {
+    UsageCollector(InstantSource clock, Optional<DailyUsage> daily, String region) {
+        this.region = region;
+        current = new UsageTable(region);
         this.clock = clock;
         this.daily = daily.orElse(null);
     }
@@ -109,7 +112,7 @@ final class UsageCollector {
             throw new IllegalStateException("too many live reports at once");
         }
         drain();
-        UsageTable tap = new UsageTable();
+        UsageTable tap = new UsageTable(region);
         taps.add(tap);
         return tap;
     }

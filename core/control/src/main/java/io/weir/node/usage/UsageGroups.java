@@ -74,9 +74,10 @@ final class UsageGroups {
      * @param start of the table's period
      */
     void add(long time, long start, byte[] table) throws IOException {
-        UsageTable.read(table, selection.usesConsumers(), (key, counts) -> {
+        UsageTable.Decoded decoded = UsageTable.read(table, selection.usesConsumers());
+        decoded.forEach((key, counts) -> {
             counts.last = Math.max(counts.last, start);
-            add(time, key, counts);
+            add(time, decoded.region(), key, counts);
         });
     }
 
@@ -85,10 +86,10 @@ final class UsageGroups {
         lost += requests;
     }
 
-    private void add(long time, UsageTable.Key key, UsageCounts counts) {
+    private void add(long time, String region, UsageTable.Key key, UsageCounts counts) {
         boolean unknown = false;
         for (Map.Entry<Dimension, String> wanted : selection.where().entrySet()) {
-            String value = key.get(wanted.getKey());
+            String value = key.get(wanted.getKey(), region);
             if (!value.equals(wanted.getValue())) {
                 if (!value.equals(OTHER)) {
                     return;
@@ -96,7 +97,9 @@ final class UsageGroups {
                 unknown = true;
             }
         }
-        List<String> values = selection.by().stream().map(key::get).toList();
+        List<String> values = selection.by().stream()
+                .map(dimension -> key.get(dimension, region))
+                .toList();
         if (groups.size() >= MAX_GROUPS && !groups.containsKey(new Group(time, values))) {
             values = Collections.nCopies(values.size(), OTHER);
         }

@@ -54,7 +54,8 @@ public final class UsageModule implements NodeModule {
                 node.lasting().calls(),
                 InstantSource.system(),
                 Optional.of(new DailyUsage(folder, ClusterLog.get(node.system()), InstantSource.system())),
-                node.get(ConsumerKeys.class));
+                node.get(ConsumerKeys.class),
+                node.settings().region());
         usage.start();
         node.lasting().observers().observe(usage::forLoop);
         node.lasting().observers().onClose(usage::close);

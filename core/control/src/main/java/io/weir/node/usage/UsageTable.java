@@ -43,6 +43,24 @@ final class UsageTable {
     private final Rows byConsumer = new Rows();
     private long requests;
 
+    /** Of the node that has counted. If there is one, it follows the rows, where release 0.4.0 stops reading. */
+    private String region;
+
+    UsageTable() {
+        this("");
+    }
+
+    UsageTable(String region) {
+        this.region = region;
+    }
+
+    /** The summary, or the rows by consumer. */
+    record Decoded(String region, List<Map.Entry<Key, UsageCounts>> rows) {
+        void forEach(BiConsumer<Key, UsageCounts> to) {
+            rows.forEach(row -> to.accept(row.getKey(), row.getValue()));
+        }
+    }
+
     /** An empty text means that the request had none. {@code route} is {@code API/VERSION} if there is an {@code api}. */
     record Key(
             String api,
@@ -54,7 +72,7 @@ final class UsageTable {
             String status,
             String apiKey,
             String outcome) {
-        String get(Dimension dimension) {
+        String get(Dimension dimension, String region) {
             return switch (dimension) {
                 case API -> api;
                 case VERSION -> api.isEmpty() ? "" : route.substring(route.indexOf('/') + 1);
@@ -66,6 +84,7 @@ final class UsageTable {
                 case STATUS -> status;
                 case KEY -> apiKey;
                 case OUTCOME -> outcome;
+                case REGION -> region;
             };
         }
 
@@ -133,16 +152,18 @@ final class UsageTable {
 
     /** The table for the minute after this one. It keeps fewer rows once it has too many consumers, and at once if this one had. */
     UsageTable nextMinute() {
-        UsageTable next = new UsageTable();
+        UsageTable next = new UsageTable(region);
         next.byConsumer.shrinks = true;
         next.byConsumer.crowded = byConsumer.lost.cardinality() > MAX_CONSUMER_ROWS - CROWDED_ROWS;
         return next;
     }
 
-    /** Adds a shorter period, without its endpoints. */
+    /** Adds a shorter period of the same run of a node, without its endpoints. */
     void add(byte[] encoded) throws IOException {
-        read(encoded, true, (key, counts) -> byConsumer.of(key).add(counts));
-        read(encoded, false, (key, counts) -> {
+        read(encoded, true).forEach((key, counts) -> byConsumer.of(key).add(counts));
+        Decoded shorter = read(encoded, false);
+        region = region.isEmpty() ? shorter.region : region;
+        shorter.forEach((key, counts) -> {
             summary.of(key.withEndpoint("")).add(counts);
             requests += counts.requests;
         });
@@ -154,8 +175,8 @@ final class UsageTable {
 
     /** The length of the summary, the summary, the rows by consumer, and a checksum. */
     byte[] encode() {
-        byte[] first = summary.encode();
-        byte[] second = byConsumer.encode();
+        byte[] first = summary.encode(region);
+        byte[] second = byConsumer.encode(region);
         ByteBuffer all = ByteBuffer.allocate(first.length + second.length + 2 * Integer.BYTES)
                 .putInt(first.length)
                 .put(first)
@@ -175,7 +196,7 @@ final class UsageTable {
     }
 
     /** @throws IOException if the table is malformed */
-    static void read(byte[] encoded, boolean consumers, BiConsumer<Key, UsageCounts> to) throws IOException {
+    static Decoded read(byte[] encoded, boolean consumers) throws IOException {
         int length =
                 encoded.length < Integer.BYTES ? -1 : ByteBuffer.wrap(encoded).getInt();
         if (length < 0 || length > encoded.length - 2 * Integer.BYTES) {
@@ -200,15 +221,13 @@ final class UsageTable {
             rows.add(Map.entry(key, UsageCounts.read(in)));
         }
         boolean detailed = in.hasRemaining() && decodeUnsignedVarLong(in) == VERSION;
-        for (Map.Entry<Key, UsageCounts> row : rows) {
-            Key key = row.getKey();
-            if (detailed) {
-                key = key.withDetails(text(in, seen), text(in, seen));
-                row.getValue().cost = decodeUnsignedVarLong(in);
-                row.getValue().last = decodeUnsignedVarLong(in);
-            }
-            to.accept(key, row.getValue());
+        for (int i = 0; detailed && i < rows.size(); i++) {
+            UsageCounts counts = rows.get(i).getValue();
+            rows.set(i, Map.entry(rows.get(i).getKey().withDetails(text(in, seen), text(in, seen)), counts));
+            counts.cost = decodeUnsignedVarLong(in);
+            counts.last = decodeUnsignedVarLong(in);
         }
+        return new Decoded(detailed && in.hasRemaining() ? text(in, seen) : "", rows);
     }
 
     /** A text is its number, followed by its characters where it first occurs. */
@@ -308,7 +327,7 @@ final class UsageTable {
             return into;
         }
 
-        byte[] encode() {
+        byte[] encode(String region) {
             GrowingByteArrayOutput out = GrowingByteArrayOutput.withDefaultInitialCapacity();
             Map<String, Integer> seen = new HashMap<>();
             try {
@@ -327,6 +346,9 @@ final class UsageTable {
                     writeText(out, row.getKey().outcome, seen);
                     encodeUnsignedVarLong(out, row.getValue().cost);
                     encodeUnsignedVarLong(out, row.getValue().last);
+                }
+                if (!region.isEmpty()) {
+                    writeText(out, region, seen);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -158,8 +158,8 @@ public final class FakeNode implements ClusterView, ConfigService {
     @Override
     public List<Node> members() {
         return List.of(
-                new Node("node-1", "127.0.0.1:7401", up ? "up" : "joining", true, true, true, true, ""),
-                new Node("node-2", "127.0.0.1:7402", "up", true, false, false, true, ""));
+                new Node("node-1", "127.0.0.1:7401", up ? "up" : "joining", true, true, true, true, "", ""),
+                new Node("node-2", "127.0.0.1:7402", "up", true, false, false, true, "", ""));
     }
 
     @Override

@@ -198,7 +198,7 @@ class ClusterUsageTest {
                         0);
             }
             Set<String> names = new HashSet<>();
-            UsageTable.read(minute.encode(), true, (key, counts) -> names.add(key.consumer()));
+            UsageTable.read(minute.encode(), true).forEach((key, counts) -> names.add(key.consumer()));
             kept.add(names.size());
         }
         assertThat(kept.subList(0, 3)).allMatch(count -> count <= 3 * UsageTable.CROWDED_ROWS);
@@ -453,7 +453,7 @@ class ClusterUsageTest {
 
     @Test
     void aReaderThatStallsBoundsTheQueueAndIsReported() {
-        UsageCollector collector = new UsageCollector(() -> now, Optional.empty());
+        UsageCollector collector = new UsageCollector(() -> now, Optional.empty(), "");
         UsageQueue loop = collector.forLoop(() -> {});
         UsageTable tap = collector.openTap(false);
         ExchangeRecord request = request("r", "", 200, 1);
@@ -467,7 +467,7 @@ class ClusterUsageTest {
 
     @Test
     void aTapHasOnlyTheRequestsWhileItIsOpen() {
-        UsageCollector collector = new UsageCollector(() -> now, Optional.empty());
+        UsageCollector collector = new UsageCollector(() -> now, Optional.empty(), "");
         UsageQueue loop = collector.forLoop(() -> {});
         loop.accept(request("r", "", 200, 1));
         UsageTable tap = collector.openTap(false);

@@ -1,10 +1,17 @@
 package io.weir.node.usage;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.node.usage.ClusterUsage.Dimension;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,5 +35,32 @@ final class UsageTableTest {
                 .put(summary)
                 .array();
         assertThatThrownBy(() -> new UsageTable().add(table)).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void sumsKeepTheRegionForGroupsAndFilters() throws IOException {
+        UsageGroups all = new UsageGroups(ClusterUsage.Selection.of(Map.of(), Dimension.REGION));
+        UsageGroups one =
+                new UsageGroups(ClusterUsage.Selection.of(Map.of(Dimension.REGION, "us"), Dimension.CONSUMER));
+        for (String region : List.of("eu", "us", "us", "")) {
+            UsageTable minute = new UsageTable(region).nextMinute();
+            minute.add(new UsageTable.Key("", "us", "", "", "acme", "GET", "2xx", "", "local"), false, 0, 0, 1, 1, 0);
+            UsageTable hour = new UsageTable();
+            hour.add(minute.encode());
+            all.add(UsageGroups.NO_TIME, 0, hour.encode());
+            one.add(UsageGroups.NO_TIME, 0, hour.encode());
+        }
+
+        assertThat(rows(all)).containsExactly("{region=us} 2", "{region=} 1", "{region=eu} 1");
+        assertThat(rows(one)).containsExactly("{consumer=acme} 2");
+    }
+
+    private static List<String> rows(UsageGroups groups) {
+        return groups
+                .report(Instant.EPOCH, Instant.EPOCH, Optional.empty(), Optional.empty(), List.of())
+                .rows()
+                .stream()
+                .map(row -> row.key() + " " + row.figures().requests())
+                .toList();
     }
 }

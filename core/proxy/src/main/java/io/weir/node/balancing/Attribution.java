@@ -193,7 +193,7 @@ public final class Attribution {
     private static boolean isStandby(UpstreamPlan upstream, EndpointPlan endpoint, EndpointPlan other) {
         return !other.status().equals(endpoint.status())
                 && (upstream.model().balance().kind() == Balance.Kind.FIRST
-                        || other.origin().priority() > endpoint.origin().priority());
+                        || other.origin().tier() > endpoint.origin().tier());
     }
 
     /** The lowest failure rate among the standbys and the endpoints that had requests since then; 0 if there are none. */

@@ -179,7 +179,7 @@ public final class BalancingPicker implements Balancer.Request {
         if (weights.length < count) {
             weights = new int[Math.max(count, weights.length * 2)];
         }
-        // A key has the same endpoint on all nodes, whatever their zones.
+        // A key has the same endpoint on all nodes of a region, whatever their zones.
         Eligibility.weigh(
                 endpoints, excludedMask, panic, upstream.model().balance().key().isPresent() ? "" : zone, weights);
         if (upstream.reducesShares()) {

@@ -103,7 +103,8 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
             byId.computeIfAbsent(endpoint.id(), id -> Arrays.stream(endpoints)
                     .filter(plan -> plan.id().equals(id)
                             && plan.weight() == endpoint.weight()
-                            && plan.origin().zone().equals(endpoint.zone()))
+                            && plan.origin().zone().equals(endpoint.zone())
+                            && plan.origin().region().equals(endpoint.region()))
                     .findFirst()
                     .orElseGet(() -> asWritten(entry(endpoint, Optional.empty()))));
         } catch (StagingException e) {
@@ -134,6 +135,8 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                         upstream.replacesHost(),
                         service.priority(),
                         pod.zone(),
+                        service.region(),
+                        isFar(service),
                         count,
                         null));
     }
@@ -173,6 +176,8 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                         upstream.replacesHost(),
                         endpoint.priority(),
                         endpoint.zone(),
+                        endpoint.region(),
+                        isFar(endpoint),
                         local ? 2 : 1,
                         local ? new InetSocketAddress("::1", port) : null));
     }
@@ -195,8 +200,17 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                         upstream.replacesHost(),
                         endpoint.priority() + address.priority(),
                         endpoint.zone(),
+                        endpoint.region(),
+                        isFar(endpoint),
                         count,
                         null));
+    }
+
+    private boolean isFar(Endpoint endpoint) {
+        String own = ports.resolver().region();
+        return !own.isEmpty()
+                && !endpoint.region().isEmpty()
+                && !endpoint.region().equals(own);
     }
 
     private EndpointPlan plan(Entry entry, String id, SocketAddress address, int weight, EndpointPlan.Origin origin) {
@@ -242,6 +256,8 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                                 origin.replacesHost(),
                                 origin.priority(),
                                 origin.zone(),
+                                origin.region(),
+                                origin.far(),
                                 origin.addresses(),
                                 fallback == null ? null : withPort(fallback, port)),
                         null),

@@ -3,27 +3,36 @@ package io.weir.node.state;
 import io.weir.config.model.Upstream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which endpoints may get a request: by health, priority and zone. */
+/** Decides which endpoints may get a request: by health, priority, region and zone. */
 public final class Eligibility {
     private Eligibility() {}
 
     /**
      * Whether so few endpoints are healthy that the health checks are probably at fault, and all are used. With several
      * priorities or {@code first}, that is only assumed when none is healthy: a standby is there for the failure of all others.
+     * A healthy endpoint of another region is such a standby. An unhealthy one may only be out of reach, and counts only if this
+     * region has none.
      */
     public static boolean panic(UpstreamPlan upstream) {
         EndpointPlan[] endpoints = upstream.endpoints();
         int serving = 0;
         int usable = 0;
+        int farDown = 0;
         boolean skipsNew = skipsNew(endpoints);
         boolean tiered = upstream.model().balance().kind() == Upstream.Balance.Kind.FIRST;
         for (EndpointPlan endpoint : endpoints) {
             tiered |= endpoint.origin().priority() != endpoints[0].origin().priority();
             if (endpoint.isServing() && !(skipsNew && endpoint.isNew())) {
                 serving++;
-                usable += endpoint.status().usable() ? 1 : 0;
+                if (endpoint.status().usable()) {
+                    usable++;
+                    tiered |= endpoint.origin().far();
+                } else if (endpoint.origin().far()) {
+                    farDown++;
+                }
             }
         }
+        serving -= farDown < serving ? farDown : 0;
         return (!tiered || usable == 0)
                 && (long) usable * 100
                         < (long) serving * upstream.model().health().panicPercent();
@@ -51,12 +60,12 @@ public final class Eligibility {
         return (mask >>> index & 1) != 0; // Java shifts by index % 64, as BalancingPicker specifies
     }
 
-    /** The first priority with an available endpoint. */
-    private static int priority(EndpointPlan[] endpoints, long excluded, boolean panic, boolean skipsNew) {
+    /** The first {@link EndpointPlan.Origin#tier} with an available endpoint. */
+    private static int tier(EndpointPlan[] endpoints, long excluded, boolean panic, boolean skipsNew) {
         int first = Integer.MAX_VALUE;
         for (int i = 0; i < endpoints.length && first > 0; i++) {
             if (isAvailable(endpoints, i, excluded, panic, skipsNew)) {
-                first = Math.min(first, endpoints[i].origin().priority());
+                first = Math.min(first, endpoints[i].origin().tier());
             }
         }
         return first;
@@ -69,14 +78,18 @@ public final class Eligibility {
      */
     public static void weigh(EndpointPlan[] endpoints, long excluded, boolean panic, String zone, int[] weights) {
         boolean skipsNew = skipsNew(endpoints);
-        int priority = priority(endpoints, excluded, panic, skipsNew);
+        int tier = tier(endpoints, excluded, panic, skipsNew);
+        if (tier == Integer.MAX_VALUE) {
+            weighLastResort(endpoints, excluded, weights);
+            return;
+        }
         long inZone = 0;
         long availableInZone = 0;
         for (int i = 0; i < endpoints.length; i++) {
             EndpointPlan.Origin origin = endpoints[i].origin();
-            boolean due = origin.priority() == priority && !(skipsNew && endpoints[i].isNew());
+            boolean due = origin.tier() == tier && !(skipsNew && endpoints[i].isNew());
             weights[i] = due && isAvailable(endpoints, i, excluded, panic, skipsNew) ? endpoints[i].weight() : 0;
-            if (due && !zone.isEmpty() && zone.equals(origin.zone())) {
+            if (due && !zone.isEmpty() && !origin.far() && zone.equals(origin.zone())) {
                 inZone += endpoints[i].weight();
                 availableInZone += weights[i];
             }
@@ -85,6 +98,18 @@ public final class Eligibility {
             for (int i = 0; i < endpoints.length; i++) {
                 weights[i] = zone.equals(endpoints[i].origin().zone()) ? weights[i] : 0;
             }
+        }
+    }
+
+    /** Without probes, only a request finds out that the other regions are out of reach. It then returns to the ejected endpoints. */
+    private static void weighLastResort(EndpointPlan[] endpoints, long excluded, int[] weights) {
+        boolean failedFar = false;
+        for (int i = 0; i < endpoints.length; i++) {
+            failedFar |= isExcluded(excluded, i) && endpoints[i].origin().far() && endpoints[i].probe() == null;
+        }
+        for (int i = 0; i < endpoints.length; i++) {
+            boolean due = failedFar && !endpoints[i].origin().far() && isAvailable(endpoints, i, excluded, true, false);
+            weights[i] = due ? endpoints[i].weight() : 0;
         }
     }
 
@@ -97,9 +122,14 @@ public final class Eligibility {
             EndpointPlan endpoint = endpoints[i];
             if (endpoint.isCalled(id)) {
                 boolean skipsNew = skipsNew(endpoints);
+                int tier = tier(endpoints, excluded, panic, skipsNew);
+                // A healthy endpoint keeps its session in whichever region the client arrives.
                 boolean serves = !isExcluded(excluded, i)
-                        && (endpoint.status().usable() || panic && !(skipsNew && endpoint.isNew()))
-                        && endpoint.origin().priority() <= priority(endpoints, excluded, panic, skipsNew);
+                        && (endpoint.status().usable()
+                                || panic
+                                        && !(skipsNew && endpoint.isNew())
+                                        && endpoint.origin().tier() <= tier)
+                        && endpoint.origin().priority() <= tier / 2;
                 return serves ? endpoint : null;
             }
         }

@@ -42,6 +42,8 @@ public record EndpointPlan(
      * @param name the address in the configuration, shared by all addresses of a name
      * @param addressText {@code address:port}; empty while a name has no address
      * @param authority the {@code Host} of probes, and of requests if {@code replacesHost}
+     * @param region empty if not set
+     * @param far it has a region, and this node has another
      * @param addresses how many the name has
      * @param fallback {@code ::1} for {@code localhost}, else null
      */
@@ -52,8 +54,16 @@ public record EndpointPlan(
             boolean replacesHost,
             int priority,
             String zone,
+            String region,
+            boolean far,
             int addresses,
-            @Nullable SocketAddress fallback) {}
+            @Nullable SocketAddress fallback) {
+
+        /** Lower tiers are used first. Within a priority, other regions come after this node's. */
+        public int tier() {
+            return 2 * priority + (far ? 1 : 0);
+        }
+    }
 
     public EndpointPlan(
             String upstream,
@@ -63,7 +73,16 @@ public record EndpointPlan(
             EndpointStatus status,
             UpstreamProtocol protocol,
             @Nullable BackendTls tls) {
-        this(upstream, id, address, weight, status, protocol, tls, new Origin(id, id, id, false, 0, "", 1, null), null);
+        this(
+                upstream,
+                id,
+                address,
+                weight,
+                status,
+                protocol,
+                tls,
+                new Origin(id, id, id, false, 0, "", "", false, 1, null),
+                null);
     }
 
     /** Whether it has active checks, and no probe has passed yet. */

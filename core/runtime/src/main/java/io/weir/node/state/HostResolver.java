@@ -14,6 +14,11 @@ public interface HostResolver {
     /** The last known addresses, the oldest first. Does not block. */
     List<Address> addresses(String name);
 
+    /** The {@code weir.node.region} for which the addresses hold; empty if the node has none. */
+    default String region() {
+        return "";
+    }
+
     /** The endpoints that are registered for an upstream. Does not block. */
     default List<Endpoint> registered(String upstream) {
         return List.of();

@@ -63,12 +63,12 @@ public final class Shares {
         List<EndpointPlan> serving = Arrays.stream(upstream.endpoints())
                 .filter(endpoint -> endpoint.isServing() && endpoint.status().usable())
                 .toList();
-        int priority = serving.stream()
-                .mapToInt(endpoint -> endpoint.origin().priority())
+        int tier = serving.stream()
+                .mapToInt(endpoint -> endpoint.origin().tier())
                 .min()
                 .orElse(0);
         List<EndpointPlan> active = serving.stream()
-                .filter(endpoint -> endpoint.origin().priority() == priority)
+                .filter(endpoint -> endpoint.origin().tier() == tier)
                 .toList();
         long[] latencies = active.stream()
                 .mapToLong(endpoint -> endpoint.status().latency().nanos(now, true))

@@ -3,6 +3,8 @@ package io.weir.node.state;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
 import io.weir.policy.api.Filter;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,14 @@ public final class UpstreamPlan {
     /** Never empty. A decision reads it once. */
     public EndpointPlan[] endpoints() {
         return endpoints;
+    }
+
+    /** The endpoints that this node's region relies on: those of no other region, or all if there are none. Not for requests. */
+    public List<EndpointPlan> nearest() {
+        EndpointPlan[] all = endpoints;
+        List<EndpointPlan> near =
+                Arrays.stream(all).filter(plan -> !plan.origin().far()).toList();
+        return near.isEmpty() ? List.of(all) : near;
     }
 
     /** The endpoint's bit in a mask of excluded endpoints; 0 if it is gone. */

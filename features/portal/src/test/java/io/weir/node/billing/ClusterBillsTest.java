@@ -127,7 +127,7 @@ class ClusterBillsTest {
                     ForkJoinPool.commonPool());
             try {
                 usage = new ClusterUsage(
-                        folder, 1 << 24, calls, clock, Optional.of(new DailyUsage(folder, shared, clock)), keys);
+                        folder, 1 << 24, calls, clock, Optional.of(new DailyUsage(folder, shared, clock)), keys, "");
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -187,7 +187,7 @@ public final class AlertSignals {
 
     private Reading unhealthy(Condition when) {
         List<EndpointHealth> all = endpoints.get().stream()
-                .filter(endpoint -> covers(when, endpoint.upstream()) && !endpoint.draining())
+                .filter(endpoint -> covers(when, endpoint.upstream()) && !endpoint.draining() && !endpoint.outOfReach())
                 .toList();
         List<String> down = all.stream()
                 .filter(endpoint -> !endpoint.usable())

@@ -95,7 +95,17 @@ class AlertRulesTest {
     private static AlertSignals.Reading read(String when, String more) {
         List<HealthService.EndpointHealth> endpoints = Stream.of("up", "down", "drained")
                 .map(id -> new HealthService.EndpointHealth(
-                        "backend", id, 1, id.equals("up"), id.equals("drained"), 0, List.of(), List.of(), false))
+                        "backend",
+                        id,
+                        1,
+                        id.equals("up"),
+                        id.equals("drained"),
+                        0,
+                        List.of(),
+                        List.of(),
+                        false,
+                        "",
+                        false))
                 .toList();
         return new AlertSignals(
                         usage,

@@ -19,11 +19,11 @@ final class SampleNode implements ClusterView, ConfigService, HealthService {
     static final NodeSettings.AccessLog OFF = new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 0, 0);
 
     volatile List<Node> members = List.of(
-            new Node("n1", "h1:1", "up", true, true, true, true, ""),
-            new Node("n2", "h2:1", "up", true, false, false, true, ""),
-            new Node("n3", "h3:1", "up", false, false, false, true, ""));
-    volatile List<EndpointHealth> endpoints =
-            List.of(new EndpointHealth("orders", "10.0.0.1:80", 1, true, false, 3, List.of(), List.of(), false));
+            new Node("n1", "h1:1", "up", true, true, true, true, "", ""),
+            new Node("n2", "h2:1", "up", true, false, false, true, "", ""),
+            new Node("n3", "h3:1", "up", false, false, false, true, "", ""));
+    volatile List<EndpointHealth> endpoints = List.of(
+            new EndpointHealth("orders", "10.0.0.1:80", 1, true, false, 3, List.of(), List.of(), false, "", false));
 
     @Override
     public List<Node> members() {

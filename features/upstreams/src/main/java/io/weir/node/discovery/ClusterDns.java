@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
  * Follows the names of endpoints. Every node looks them up, but all use the result of one, the publisher of the name: servers
  * may give each node other addresses, and sessions, hashes and health need the same. Another node becomes the publisher when
  * that one is unreachable or its look-ups fail. Results are stored, so they also outlive a restart during an outage. Thread-safe.
+ *
+ * <p>Each region has its own publisher and entry, {@code NAME REGION}. That does not wait until all members have a region: a member
+ * without one must not give the others addresses that they cannot reach.
  */
 public final class ClusterDns implements HostResolver {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDns.class);
@@ -56,12 +59,17 @@ public final class ClusterDns implements HostResolver {
     private final ActorSystem<?> system;
     private final NodeSettings.Dns settings;
     private final DnsClient client;
+    private final String region;
     private final Snapshots snapshots;
     private final SharedEntries entries;
     private final ThreadPoolExecutor lookups;
     private final OnDemandTask timer;
     private final Map<String, Followed> followed = new ConcurrentHashMap<>();
     private final Map<String, Published> published = new ConcurrentHashMap<>();
+
+    /** The entries of all regions as the log has them, by id. */
+    private final Map<String, String> stored = new ConcurrentHashMap<>();
+
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicLong failures = new AtomicLong();
     private volatile Set<String> live = Set.of();
@@ -125,6 +133,7 @@ public final class ClusterDns implements HostResolver {
         this.system = system;
         this.settings = settings;
         this.snapshots = snapshots;
+        region = Members.configuredRegion(Members.of(system).self());
         client = new DnsClient(
                 settings.servers(),
                 Optional.ofNullable(System.getProperty("jdk.net.hosts.file")).map(Path::of));
@@ -158,6 +167,11 @@ public final class ClusterDns implements HostResolver {
     }
 
     @Override
+    public String region() {
+        return region;
+    }
+
+    @Override
     public void prefetch(Collection<String> names) {
         CompletableFuture.allOf(names.stream().map(name -> follow(name).first).toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, PREFETCH_MILLIS, TimeUnit.MILLISECONDS)
@@ -182,7 +196,15 @@ public final class ClusterDns implements HostResolver {
                 .map(Map.Entry::getKey)
                 .toList();
         unused.forEach(followed::remove);
-        entries.forget(unused);
+        if (!unused.isEmpty()) {
+            // Also for the other regions, because one that was removed has nobody to do it.
+            Set<String> names = Set.copyOf(unused);
+            entries.forget(Stream.concat(
+                            unused.stream().map(this::id),
+                            stored.keySet().stream().filter(id -> names.contains(nameOf(id))))
+                    .distinct()
+                    .toList());
+        }
         if (changed.getAndSet(false)) {
             snapshots.refreshEndpoints();
         }
@@ -249,11 +271,20 @@ public final class ClusterDns implements HostResolver {
     }
 
     private void publish(String name, Followed state, List<Address> found, boolean empty) {
+        String withoutRegion = stored.get(name);
+        if (found.isEmpty() && !empty && withoutRegion != null && !published.containsKey(name)) {
+            // The node has got its region during an outage of DNS.
+            use(name, new Published(Published.NOBODY, Published.parse(withoutRegion).addresses));
+        }
         Published before = published.getOrDefault(name, Published.NONE);
         Members members = Members.of(system);
-        boolean isLive = members.reachable().stream()
-                .anyMatch(member -> member.uniqueAddress().longUid() == before.publisher);
-        Published next = before.after(members.self().uniqueAddress().longUid(), isLive, found);
+        long self = members.self().uniqueAddress().longUid();
+        // The publisher's results travel through the log, so in a region that is cut off each node uses its own.
+        boolean cutOff = !region.isEmpty() && !members.seesMajority();
+        boolean isLive = !cutOff
+                && members.reachable().stream()
+                        .anyMatch(member -> member.uniqueAddress().longUid() == before.publisher);
+        Published next = before.after(self, isLive, found);
         boolean gone = empty && (!isLive || next.publisher == Published.NOBODY);
         long now = System.nanoTime();
         long since = state.emptySinceNanos.orElse(now);
@@ -264,11 +295,28 @@ public final class ClusterDns implements HostResolver {
         }
         if (!next.equals(before)) {
             use(name, next);
-            entries.publish(name, next.text());
+        }
+        boolean unsent =
+                !region.isEmpty() && next.publisher == self && !next.text().equals(stored.get(id(name)));
+        if (!cutOff && (unsent || !next.equals(before))) {
+            entries.publish(id(name), next.text());
         }
     }
 
-    private void onEntry(String name, String text) {
+    private String id(String name) {
+        return region.isEmpty() ? name : name + " " + region;
+    }
+
+    private static String nameOf(String id) {
+        return id.split(" ", 2)[0];
+    }
+
+    private void onEntry(String id, String text) {
+        stored.compute(id, (same, before) -> text.isEmpty() ? null : text);
+        String name = nameOf(id);
+        if (!id.equals(id(name))) {
+            return;
+        }
         if (!text.isEmpty()) {
             use(name, Published.parse(text));
         } else { // another node has forgotten it: publish it again if it is still in use here

@@ -65,15 +65,16 @@ public final class ClusterRegistrations implements RegistrationService {
 
     private static Registration decode(String id, String text) {
         String[] place = id.split(" ", 3);
-        String[] terms = text.split(" ", 3);
+        String[] terms = text.split(" ", 4);
         return new Registration(
                 place[0],
                 new Endpoint(
-                        Endpoint.Kind.HOST,
-                        new HostPort(place[1], Integer.parseInt(place[2])),
-                        Integer.parseInt(terms[1]),
-                        0,
-                        terms[2]),
+                                Endpoint.Kind.HOST,
+                                new HostPort(place[1], Integer.parseInt(place[2])),
+                                Integer.parseInt(terms[1]),
+                                0,
+                                terms[2])
+                        .inRegion(terms.length > 3 ? terms[3] : ""),
                 Instant.parse(terms[0]));
     }
 
@@ -149,10 +150,12 @@ public final class ClusterRegistrations implements RegistrationService {
 
     @Override
     public CompletionStage<ReplicationResult> put(Registration registration) {
+        // Release 0.4.0 reads the region as a part of the zone, and so prefers the endpoint nowhere.
+        String region = registration.endpoint().region();
         return entries.put(
                 id(registration),
                 registration.expires() + " " + registration.endpoint().weight() + " "
-                        + registration.endpoint().zone());
+                        + registration.endpoint().zone() + (region.isEmpty() ? "" : " " + region));
     }
 
     @Override
@@ -166,6 +169,11 @@ public final class ClusterRegistrations implements RegistrationService {
             @Override
             public List<Address> addresses(String name) {
                 return names.addresses(name);
+            }
+
+            @Override
+            public String region() {
+                return names.region();
             }
 
             @Override

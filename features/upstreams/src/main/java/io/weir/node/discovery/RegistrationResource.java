@@ -91,12 +91,13 @@ public final class RegistrationResource implements AdminExtension {
                         one.endpoint().id(),
                         one.endpoint().weight(),
                         one.endpoint().zone(),
+                        one.endpoint().region(),
                         one.expires().toString()))
                 .toList()));
     }
 
     private CompletionStage<HttpResponse> put(AdminRequest call, ConfigService config) {
-        call.allowQuery("ttl", "weight", "zone");
+        call.allowQuery("ttl", "weight", "zone", "region");
         String upstream = call.segment("upstream");
         ConfigProblems.requireUpstream(config, upstream);
         String expected = "a duration from 1s to 7d, such as ?ttl=30s";
@@ -104,12 +105,9 @@ public final class RegistrationResource implements AdminExtension {
                 .filter(time -> time.toSeconds() >= 1 && time.compareTo(Duration.ofDays(7)) <= 0)
                 .orElseThrow(
                         () -> AdminException.badRequest("ttl", "The value is not a valid time to live.", expected));
-        String zone = call.query("zone").orElse("");
-        if (!zone.matches("[\\w.-]{0,63}")) {
-            throw AdminException.badRequest(
-                    "zone", "The value is not a name.", "up to 63 letters, digits, dots, dashes and underscores");
-        }
-        Endpoint endpoint = new Endpoint(Endpoint.Kind.HOST, address(call), call.number("weight", 0, 1000, 1), 0, zone);
+        Endpoint endpoint = new Endpoint(
+                        Endpoint.Kind.HOST, address(call), call.number("weight", 0, 1000, 1), 0, location(call, "zone"))
+                .inRegion(location(call, "region"));
         Optional<Registration> before = find(call);
         if (before.isEmpty() && call.caller().isLimited()) {
             PartAccess.checkRegistration(call.caller(), config.live().document(), upstream);
@@ -148,6 +146,15 @@ public final class RegistrationResource implements AdminExtension {
                 .filter(one -> one.upstream().equals(call.segment("upstream"))
                         && one.endpoint().address().equals(address))
                 .findFirst();
+    }
+
+    private static String location(AdminRequest call, String parameter) {
+        String name = call.query(parameter).orElse("");
+        if (!name.matches("[\\w.-]{0,63}")) {
+            throw AdminException.badRequest(
+                    parameter, "The value is not a name.", "up to 63 letters, digits, dots, dashes and underscores");
+        }
+        return name;
     }
 
     private static HostPort address(AdminRequest call) {

@@ -13,17 +13,21 @@ final class HealthFindings {
 
     private HealthFindings() {}
 
-    static Finding ofOutage(HealthService.Outage outage) {
+    /** @param region that has observed it; empty for nodes without one */
+    static Finding ofOutage(HealthService.Outage outage, String region) {
         int down = outage.reasons().size();
         String reasons = outage.reasons().entrySet().stream()
                 .limit(MAX_ENDPOINTS)
                 .map(endpoint -> endpoint.getValue() + " (" + endpoint.getKey() + ")")
                 .collect(Collectors.joining(", ", "", down > MAX_ENDPOINTS ? ", and more" : ""));
+        boolean all = down == outage.endpoints();
         return new Finding(
-                down == outage.endpoints() ? Finding.CRITICAL : Finding.WARNING,
+                all && !outage.failsOver() ? Finding.CRITICAL : Finding.WARNING,
                 "upstream",
                 outage.upstream(),
-                down + " of " + Wording.count(outage.endpoints(), "endpoint") + " down: " + reasons,
+                down + " of " + Wording.count(outage.endpoints(), "endpoint") + " down"
+                        + (region.isEmpty() ? "" : " in " + region) + ": " + reasons
+                        + (all && outage.failsOver() ? "; requests go to other regions" : ""),
                 outage.since().toString(),
                 "");
     }

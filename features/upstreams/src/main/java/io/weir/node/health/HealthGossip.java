@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
  */
 final class HealthGossip {
 
+    /** @param core also true for the edge node that stands in while its region has no core node */
     record Peer(boolean core) {}
 
     private final String self;

@@ -6,13 +6,14 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.EndpointObservations;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.Probes;
 
 /** Probes endpoints, and shares their health between the nodes. */
 public final class HealthModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
-        node.provide(
+        HealthService health = node.provide(
                 HealthService.class,
                 ClusterHealth.start(
                         node.system(),
@@ -22,15 +23,22 @@ public final class HealthModule implements NodeModule {
                         node.get(EndpointObservations.class),
                         node.get(ClusterSessions.class)::returning,
                         node.get(ClusterDns.class)));
+        RegionalOutages.serve(node.calls(), health);
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
         HealthService health = admin.get(HealthService.class);
         admin.add(new UpstreamResource(admin.config(), health));
+        admin.status().addQuick(() -> RegionalOutages.own(health));
+        NodeCalls calls = admin.get(NodeCalls.class);
         admin.status()
-                .addQuick(() ->
-                        health.outages().stream().map(HealthFindings::ofOutage).toList());
+                .add(
+                        "endpoints of other regions",
+                        () -> RegionalOutages.ofOthers(
+                                calls,
+                                admin.ports().cluster().members(),
+                                health.names().region()));
         admin.status().addQuick(() -> HealthFindings.ofDrained(health.endpoints()));
     }
 }

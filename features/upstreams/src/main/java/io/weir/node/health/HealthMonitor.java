@@ -32,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One node's health monitor. Probes its assigned endpoints, shares its observations by {@link HealthGossip},
- * and applies the status that {@link HealthView} derives from all nodes' reports.
+ * and applies the status that {@link HealthView} derives from the reports of its region's nodes.
  */
 final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
@@ -80,6 +81,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private final OnDemandTask digestTimer;
     private Map<String, ActorRef<HealthMessage>> peers = Map.of();
     private long repairs;
+    private boolean isHub;
     private final EndpointLog log;
     private Set<String> live = Set.of();
     private Map<String, String> zones = Map.of();
@@ -106,8 +108,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
         this.log = new EndpointLog(healthResults::nameOf, LOG::info, LOG::warn);
         this.self = Members.id(Members.of(context.getSystem()).self());
-        this.gossip = new HealthGossip(
-                self, ports.nodeName(), () -> Members.of(context.getSystem()).isCore(), this::send);
+        this.gossip = new HealthGossip(self, ports.nodeName(), () -> isHub, this::send);
         outliers = new OutlierDetection(self, this::send);
         outlierTimer = Periodic.onDemand(context, "health-outliers", OUTLIER_INTERVAL, Tick.OUTLIERS);
         probeTimer = Periodic.onDemand(context, "health-probes", PROBE_INTERVAL, Tick.PROBES);
@@ -304,7 +305,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void membersChanged() {
         ActorSystem<?> system = getContext().getSystem();
-        Members view = Members.of(system);
+        Members all = Members.of(system);
+        Members view = all.observers();
+        // An edge node stands in while its region has no core node.
+        String judge = view.oldestActiveCore()
+                .or(() -> view.count() < all.count() ? view.active().stream().findFirst() : Optional.empty())
+                .map(Members::id)
+                .orElse(self);
+        isHub = view.isCore() || view.count() < all.count() && judge.equals(self);
         // A node that is leaving or down may be the last one that serves, and then probes by itself.
         live = view.active().isEmpty() ? Set.of(self) : Members.ids(view.active());
         zones = view.active().stream().collect(Collectors.toMap(Members::id, Members::zone));
@@ -312,12 +320,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         Map<String, ActorRef<HealthMessage>> wires = new HashMap<>();
         for (Member member : view.serving()) {
             if (view.isReachable(member) && !view.isSelf(member)) {
-                reachable.put(Members.id(member), new HealthGossip.Peer(Members.isCore(member)));
+                reachable.put(
+                        Members.id(member),
+                        new HealthGossip.Peer(Members.isCore(member) || judge.equals(Members.id(member))));
                 wires.put(Members.id(member), SystemActors.on(system, member.address(), ClusterHealth.WIRE));
             }
         }
         peers = wires;
-        if (outliers.setJudge(view.oldestActiveCore().map(Members::id).orElse(self))) {
+        if (outliers.setJudge(judge)) {
             observationsChanged = true;
             outlierTimer.wake();
         }
@@ -455,12 +465,16 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                     .map(Health.Active::probers)
                     .orElse(0);
             boolean tiered = Arrays.stream(upstream.endpoints())
-                            .map(plan -> plan.origin().priority())
+                            .map(plan -> plan.origin().tier())
                             .distinct()
                             .count()
                     > 1;
-            Map<String, HealthStatus> checked =
-                    view.verdicts(upstream.name(), endpoints, probers, tiered, id -> lastStatus(upstream.name(), id));
+            Set<String> far = Arrays.stream(upstream.endpoints())
+                    .filter(plan -> plan.origin().far())
+                    .map(EndpointPlan::id)
+                    .collect(Collectors.toSet());
+            Map<String, HealthStatus> checked = view.verdicts(
+                    upstream.name(), endpoints, probers, tiered, far, id -> lastStatus(upstream.name(), id));
             outliers.apply(upstream, checked, gossip.reports(), now)
                     .forEach((endpoint, verdict) -> next.put(HealthView.key(upstream.name(), endpoint), verdict));
         }

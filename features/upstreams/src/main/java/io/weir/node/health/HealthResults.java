@@ -65,10 +65,10 @@ final class HealthResults {
         Map<String, String> reasons = new TreeMap<>();
         Instant first = Instant.MAX;
         int endpoints = 0;
-        for (EndpointPlan plan : upstream.endpoints()) {
+        for (EndpointPlan plan : upstream.nearest()) {
             String key = HealthView.key(upstream.name(), plan.id());
             HealthStatus status = now.verdicts().getOrDefault(key, HealthStatus.HEALTHY);
-            if (status.draining()) {
+            if (status.draining() || isOutOfReach(plan, status)) {
                 continue;
             }
             endpoints++;
@@ -83,7 +83,16 @@ final class HealthResults {
                 first = since.isBefore(first) ? since : first;
             }
         }
-        return new Outage(upstream.name(), endpoints, reasons, first);
+        boolean failsOver = Arrays.stream(upstream.endpoints())
+                .anyMatch(plan -> plan.origin().far()
+                        && plan.isServing()
+                        && !plan.isNew()
+                        && plan.status().usable());
+        return new Outage(upstream.name(), endpoints, reasons, first, failsOver);
+    }
+
+    private static boolean isOutOfReach(EndpointPlan plan, HealthStatus status) {
+        return plan.origin().far() && !status.usable() && !status.hasPassed();
     }
 
     void loads(Collection<NodeLoad> loads) {
@@ -148,7 +157,9 @@ final class HealthResults {
                 Stream.concat(verdict.reasons().stream().map(reason -> reason.text(this::nameOf)), reduced.stream())
                         .toList(),
                 names,
-                !reduced.isEmpty() || verdict.has(HealthStatus.Reason.Kind.TRIAL));
+                !reduced.isEmpty() || verdict.has(HealthStatus.Reason.Kind.TRIAL),
+                plan.origin().region(),
+                isOutOfReach(plan, verdict));
     }
 
     /** The member's name, or its address if it has not sent one yet. */

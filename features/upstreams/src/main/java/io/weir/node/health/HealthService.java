@@ -14,7 +14,7 @@ public interface HealthService {
     /** This node's health status for every live endpoint. */
     List<EndpointHealth> endpoints();
 
-    /** The upstreams that have unusable endpoints, drained ones aside. Cheap enough to poll. */
+    /** The upstreams that have unusable endpoints, aside from drained ones and those that other regions report. Cheap enough to poll. */
     default List<Outage> outages() {
         return List.of();
     }
@@ -23,8 +23,9 @@ public interface HealthService {
      * @param endpoints how many the upstream has that are not drained
      * @param reasons by unusable endpoint
      * @param since when this node saw the first of them fail
+     * @param failsOver an endpoint of another region is usable
      */
-    record Outage(String upstream, int endpoints, Map<String, String> reasons, Instant since) {}
+    record Outage(String upstream, int endpoints, Map<String, String> reasons, Instant since, boolean failsOver) {}
 
     /** A 16-digit hex hash of this node's health statuses. */
     String viewHash();
@@ -41,10 +42,12 @@ public interface HealthService {
     CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain);
 
     /**
-     * @param inFlight cluster-wide in-flight exchanges, as last gossiped
+     * @param inFlight the exchanges of the region's nodes, as last gossiped
      * @param probers names of the members that probe it
      * @param reasons why it is unusable, draining or reduced; otherwise empty
      * @param reduced it is usable, but this node gives it less than its weight
+     * @param region empty if it has none
+     * @param outOfReach it is in another region, and no probe from this one has passed. That is no fault
      */
     record EndpointHealth(
             String upstream,
@@ -55,5 +58,7 @@ public interface HealthService {
             int inFlight,
             List<String> reasons,
             List<String> probers,
-            boolean reduced) {}
+            boolean reduced,
+            String region,
+            boolean outOfReach) {}
 }

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pools the requests of all nodes for {@code health.outliers}. While it has such traffic, a node sends one message a second to the
- * judge, which is the oldest reachable core node. The judge's health report has the state of every endpoint. The others keep the
+ * Pools the requests of a region's nodes for {@code health.outliers}. While it has such traffic, a node sends one message a second to the
+ * judge, which is its oldest reachable core node. The judge's health report has the state of every endpoint. The others keep the
  * last state they saw, so the next judge continues from it. Owned by one monitor.
  */
 final class OutlierDetection {
@@ -56,8 +56,8 @@ final class OutlierDetection {
         upstreams = all.stream().filter(UpstreamPlan::findsOutliers).toList();
         tables.keySet().retainAll(upstreams.stream().map(UpstreamPlan::name).collect(Collectors.toSet()));
         for (UpstreamPlan upstream : upstreams) {
-            List<String> ids =
-                    Arrays.stream(upstream.endpoints()).map(EndpointPlan::id).toList();
+            // Distance would make the endpoints of other regions outliers.
+            List<String> ids = upstream.nearest().stream().map(EndpointPlan::id).toList();
             table(upstream).configure(upstream.model().health(), ids, now);
         }
     }

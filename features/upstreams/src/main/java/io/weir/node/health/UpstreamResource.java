@@ -79,7 +79,9 @@ public final class UpstreamResource implements AdminExtension {
                                 endpoint.reduced(),
                                 endpoint.inFlight(),
                                 endpoint.reasons(),
-                                endpoint.probers()))
+                                endpoint.probers(),
+                                endpoint.region(),
+                                endpoint.outOfReach()))
                         .toList(),
                 upstream.endpoints().stream()
                         .flatMap(endpoint -> endpoint.dnsName().stream())

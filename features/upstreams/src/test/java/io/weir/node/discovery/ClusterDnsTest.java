@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.health.ClusterHealth;
+import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.state.HostResolver.Address;
 import io.weir.node.state.Snapshots;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,21 +52,19 @@ class ClusterDnsTest {
         final TestGateway gateway;
 
         Node(InProcessCluster cluster, int index, Documents configuration) throws IOException {
+            this(cluster.system(index), index, configuration);
+        }
+
+        Node(ActorSystem<?> system, int index, Documents configuration) throws IOException {
             Snapshots snapshots = new Snapshots();
             dns = ClusterDns.start(
-                    cluster.system(index),
+                    system,
                     new NodeSettings.Dns(
                             List.of(server.address()), Duration.ZERO, Duration.ofMillis(100), Duration.ofMillis(500)),
                     snapshots);
             gateway = TestGateway.resolving(snapshots, dns, configuration.toString());
             health = ClusterHealth.start(
-                    cluster.system(index),
-                    "node-" + index,
-                    snapshots,
-                    gateway.plane(),
-                    gateway.plane(),
-                    back -> {},
-                    dns);
+                    system, "node-" + index, snapshots, gateway.plane(), gateway.plane(), back -> {}, dns);
         }
 
         /** The backends, or problems, of six requests. */
@@ -137,6 +138,52 @@ class ClusterDnsTest {
             c.server.serve("app.test. 1 A 127.0.0.3");
             awaitReached(all, "127.0.0.3");
         }
+    }
+
+    /** The region {@code ap} has no core node, and one member has no region. */
+    @Test
+    void eachRegionResolvesAndProbesForItselfAlsoWithoutAMajority() throws IOException {
+        int port = Ports.lasting(1).get(0);
+        Documents configuration = Documents.toAddresses("app.test:" + port)
+                .upstream("health: { active: { path: /, interval: 100ms, rise: 1, fall: 1 } }");
+        try (TestBackend two = TestBackend.at("127.0.0.2", port);
+                TestBackend three = TestBackend.at("127.0.0.3", port);
+                InProcessCluster cluster = InProcessCluster.inRegions(List.of("eu", ""), folder, system -> {});
+                Node eu = new Node(cluster, 0, configuration);
+                Node a = new Node(edgeInAp(cluster), 2, configuration);
+                Node b = new Node(edgeInAp(cluster), 3, configuration)) {
+            List<Node> ap = List.of(a, b);
+            eu.server.serve("app.test. 1 A 127.0.0.2");
+            a.server.serve("app.test. 1 A 127.0.0.3");
+            awaitReached(List.of(eu), two.address().replace(":" + port, ""));
+            awaitReached(ap, three.address().replace(":" + port, ""));
+            Await.until(
+                    () -> "probers: " + endpoint(b),
+                    () -> Set.copyOf(endpoint(b).probers()).equals(Set.of("node-2", "node-3")));
+            assertThat(endpoint(eu).probers()).containsExactly("node-0");
+
+            ap.forEach(node -> node.server.serve("app.test. 1 A 127.0.0.4"));
+            Await.until(
+                    () -> "down in ap",
+                    () -> !endpoint(a).usable() && !endpoint(b).usable());
+            Await.until(() -> "up in eu", () -> endpoint(eu).usable());
+            assertThat(eu.health.viewHashes()).containsOnlyKeys("node-0");
+
+            cluster.silence(1);
+            ap.forEach(node -> node.server.serve("app.test. 1 A 127.0.0.2"));
+            awaitReached(ap, "127.0.0.2");
+        }
+    }
+
+    private static ActorSystem<Void> edgeInAp(InProcessCluster cluster) {
+        var seeds = List.of(cluster.system(0).address());
+        ActorSystem<Void> edge = cluster.startEdge(() -> seeds, InProcessCluster.rolesIn("ap"));
+        Await.until(() -> "the edge node has joined", () -> ClusterLog.get(edge).caughtUp());
+        return edge;
+    }
+
+    private static EndpointHealth endpoint(Node node) {
+        return node.health.endpoints().get(0);
     }
 
     private static void drain(Node node, String endpoint, DrainMode mode) {

@@ -21,7 +21,8 @@ public final class FakeHealth implements HealthService {
     @Override
     public List<EndpointHealth> endpoints() {
         return List.of(
-                new EndpointHealth("orders", "127.0.0.1:9001", 1, true, false, 3, List.of(), List.of("node-1"), false),
+                new EndpointHealth(
+                        "orders", "127.0.0.1:9001", 1, true, false, 3, List.of(), List.of("node-1"), false, "", false),
                 new EndpointHealth(
                         "orders",
                         "127.0.0.1:9002",
@@ -31,6 +32,8 @@ public final class FakeHealth implements HealthService {
                         0,
                         List.of("down for node-1: connection refused"),
                         List.of("node-1"),
+                        false,
+                        "",
                         false));
     }
 

@@ -128,13 +128,13 @@ final class RetryState {
         return true;
     }
 
-    /** An endpoint for an attempt beside the one at {@code slow}: another of the same priority, or the upstream's only one. */
+    /** An endpoint for an attempt beside the one at {@code slow}: another of the same tier, or the upstream's only one. */
     @Nullable
     EndpointPlan beside(EndpointPlan slow) {
         UpstreamPlan plan = rules().plan;
         long mask = plan.endpoints().length == 1 ? 0 : excluded | plan.bit(slow);
         EndpointPlan other = loop.picker().pick(plan, exchange.context, loop.counters(), mask, (int) loop.random());
-        return other != null && other.origin().priority() <= slow.origin().priority() ? other : null;
+        return other != null && other.origin().tier() <= slow.origin().tier() ? other : null;
     }
 
     List<EndpointPlan> candidates(EndpointPlan picked) {
@@ -216,13 +216,14 @@ final class RetryState {
                         != null;
     }
 
-    /** Refused connections on the way to a backup do not count as attempts, so that a request reaches it. */
+    /** Refused connections on the way to a backup or another region do not count as attempts, so that a request reaches it. */
     private boolean hasBackup(EndpointPlan endpoint) {
         return otherAddresses < Long.SIZE
                 && retries().repeatsAfterConnectFailure()
-                && Arrays.stream(rules().plan.endpoints())
-                        .anyMatch(other ->
-                                other.origin().priority() > endpoint.origin().priority());
+                && (endpoint.origin().far()
+                        || Arrays.stream(rules().plan.endpoints())
+                                .anyMatch(other -> other.origin().tier()
+                                        > endpoint.origin().tier()));
     }
 
     /** A backend that restarts refuses or drops connections for a moment. With {@code per-try}, a slow attempt is repeated too. */

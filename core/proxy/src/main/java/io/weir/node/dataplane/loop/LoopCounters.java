@@ -228,7 +228,7 @@ public final class LoopCounters implements LoopLoad {
             if (!other.status().equals(endpoint.status())
                     && other.isServing()
                     && other.status().usable()
-                    && other.origin().priority() == endpoint.origin().priority()) {
+                    && other.origin().tier() == endpoint.origin().tier()) {
                 sum += other.status().penalty().failureRate();
                 count++;
             }

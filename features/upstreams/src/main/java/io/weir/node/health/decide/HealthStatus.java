@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -58,12 +59,17 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
      *
      * @param previous the last status of each endpoint
      * @param tiered there are several priorities: all but one may be ejected, or a backup might never be reached
+     * @param far the endpoints of other regions. They are ejected first, so that the last one in use is within reach
      */
     static Map<String, HealthStatus> ofUpstream(
-            Collection<EndpointView> endpoints, boolean tiered, Function<String, HealthStatus> previous) {
+            Collection<EndpointView> endpoints,
+            boolean tiered,
+            Set<String> far,
+            Function<String, HealthStatus> previous) {
         // Sort by name, not time left: clocks differ, and all nodes must eject the same endpoints.
         List<EndpointView> ordered = endpoints.stream()
-                .sorted(Comparator.comparing(EndpointView::endpoint))
+                .sorted(Comparator.comparing((EndpointView view) -> !far.contains(view.endpoint()))
+                        .thenComparing(EndpointView::endpoint))
                 .toList();
         int mayEject = tiered ? ordered.size() - 1 : ordered.size() / 2;
         Map<String, HealthStatus> verdicts = new TreeMap<>();

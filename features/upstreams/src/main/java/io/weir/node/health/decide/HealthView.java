@@ -47,7 +47,8 @@ public record HealthView(
      * The health status of each of an upstream's endpoints.
      *
      * @param probers members that probe each endpoint; 0 without active checks
-     * @param tiered whether the endpoints have several priorities
+     * @param tiered whether the endpoints have several tiers
+     * @param far the endpoints of other regions
      * @param previous the last status of each endpoint
      */
     public Map<String, HealthStatus> verdicts(
@@ -55,6 +56,7 @@ public record HealthView(
             List<String> endpoints,
             int probers,
             boolean tiered,
+            Set<String> far,
             Function<String, HealthStatus> previous) {
         List<EndpointView> views = new ArrayList<>();
         for (String endpoint : endpoints) {
@@ -76,7 +78,7 @@ public record HealthView(
             views.add(new EndpointView(
                     endpoint, chooseProbers(key, live, zones, probers), reports, ejections, drain(key)));
         }
-        return HealthStatus.ofUpstream(views, tiered, previous);
+        return HealthStatus.ofUpstream(views, tiered, far, previous);
     }
 
     private DrainMode drain(String key) {
