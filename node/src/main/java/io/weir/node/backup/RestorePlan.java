@@ -6,6 +6,7 @@ import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Change;
 import io.weir.node.log.Housekeeping;
+import io.weir.node.policystate.HeldCredit;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
@@ -38,6 +39,7 @@ final class RestorePlan {
             "registrations",
             ScheduledBackups.SET,
             ScheduledBackups.RESTORES,
+            HeldCredit.RECALLS,
             QuotaRows.GRANTS);
 
     /** Only missing entries are added: renewed certificates, issued cookies, current alerts and what has happened since stay. */

@@ -57,7 +57,7 @@ public final class ClusterLog implements Extension {
     public static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** For counts. A write that has timed out may have taken effect, so it could neither be repeated nor left out. */
-    public static final Duration UNTIL_WRITTEN = Duration.ofDays(1);
+    public static final Duration UNTIL_WRITTEN = Duration.ofDays(3_650);
 
     private static final int NEVER = -1;
     private static final ExtensionId<ClusterLog> ID = new ExtensionId<>() {
@@ -208,7 +208,7 @@ public final class ClusterLog implements Extension {
     }
 
     /** The same for a service of the {@link NodeScope}, whose listener stays. */
-    CompletionStage<Void> subscribeLasting(String set, LogClient.Listener listener) {
+    public CompletionStage<Void> subscribeLasting(String set, LogClient.Listener listener) {
         return client.subscribe(set, listener);
     }
 
@@ -265,6 +265,11 @@ public final class ClusterLog implements Extension {
     /** See {@link LogClient#get}. */
     public CompletionStage<LogClient.Selection> get(String table, List<byte[]> keys) {
         return withMajority(() -> client.get(table, keys, TIMEOUT));
+    }
+
+    /** See {@link LogClient#getNearby}. It needs no majority. */
+    public CompletionStage<LogClient.Selection> getNearby(String table, List<byte[]> keys, long index) {
+        return client.getNearby(table, keys, index, TIMEOUT);
     }
 
     /** See {@link LogClient#scan}. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -67,6 +68,11 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
             kept.put(type, service);
         }
         return type.cast(service);
+    }
+
+    /** The service of this type, if it has been created. */
+    public synchronized <T> Optional<T> find(Class<T> type) {
+        return Optional.ofNullable(kept.get(type)).map(type::cast);
     }
 
     /** It stops when the scope is closed. */

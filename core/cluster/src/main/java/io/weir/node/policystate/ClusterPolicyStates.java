@@ -5,6 +5,7 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.policystate.decide.SumKey;
+import io.weir.node.policystate.decide.SumTerms;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PolicyStates;
@@ -36,23 +37,26 @@ public final class ClusterPolicyStates implements PolicyStates {
 
     private final ExpiringValues values;
     private final ClusterSums sums;
+    private final HeldCredit held;
     private final BoundedRecords records;
 
     public ClusterPolicyStates(ActorSystem<?> system, Limiters limiters, InstantSource clock) {
         ClusterLog log = ClusterLog.get(system);
         this.limiters = limiters;
         sums = NodeScope.of(system).keep(ClusterSums.class, () -> new ClusterSums(system, clock));
+        held = HeldCredit.of(system);
         values = new ExpiringValues(log, clock);
         records = new BoundedRecords(log, clock, System::nanoTime);
     }
 
     @Override
     public ClusterState of(Policy policy) {
-        return new State(policy.name());
+        return new State(policy.name(), policy.sumCredit());
     }
 
     public void registerMetrics(Metrics metrics) {
         metrics.gauges("weir.policy.store.used.ratio", "Used part of a policy's store", "policy", records::fill);
+        held.registerMetrics(metrics);
     }
 
     static long millis(Instant time) {
@@ -67,8 +71,10 @@ public final class ClusterPolicyStates implements PolicyStates {
 
     private final class State implements ClusterState {
         private final String policy;
+        private final SumTerms sumTerms;
 
-        State(String policy) {
+        State(String policy, double credit) {
+            sumTerms = new SumTerms(policy, credit);
             this.policy = policy;
         }
 
@@ -109,7 +115,7 @@ public final class ClusterPolicyStates implements PolicyStates {
         public CompletionStage<Optional<Reservation>> reserve(
                 String key, long amount, long ceiling, Instant periodEnd) {
             require(amount >= 0 && ceiling >= 0, "an amount and a ceiling of at least 0");
-            return sums.reserve(sumKey(key, periodEnd), amount, ceiling);
+            return sums.reserve(sumKey(key, periodEnd), amount, ceiling, sumTerms);
         }
 
         @Override

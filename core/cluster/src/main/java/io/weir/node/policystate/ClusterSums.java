@@ -4,19 +4,23 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
 import io.weir.node.policystate.decide.SumKey;
 import io.weir.node.policystate.decide.SumLedger;
+import io.weir.node.policystate.decide.SumTerms;
 import io.weir.policy.api.ClusterState;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +33,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 final class ClusterSums {
     private static final long DAY_MILLIS = 86_400_000;
+    private static final String KIND = "budget";
+
+    /** Recalls share so many entries. One that is overwritten before a node has seen it is repeated. */
+    private static final int RECALL_ENTRIES = 256;
+
+    private static final Duration RESTING_TICK = Duration.ofMinutes(1);
     private static final int KEY_BYTES = 2 * Long.BYTES;
     private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -37,17 +47,20 @@ final class ClusterSums {
     private final InstantSource clock;
     private final SumLedger ledger = new SumLedger();
     private final LedgerDriver driver;
+    private final HeldCredit held;
+    private boolean followsRecalls;
     private long sweptDay;
 
     ClusterSums(ActorSystem<?> system, InstantSource clock) {
         scope = NodeScope.of(system);
         this.clock = clock;
         log = ClusterLog.get(system);
+        held = HeldCredit.of(system);
         driver = new LedgerDriver(scope, "weir-sums", "policy-sums", new Steps());
     }
 
-    CompletionStage<Optional<ClusterState.Reservation>> reserve(SumKey key, long amount, long ceiling) {
-        if (ledger.tryReserve(key, amount, ceiling, System.nanoTime())) {
+    CompletionStage<Optional<ClusterState.Reservation>> reserve(SumKey key, long amount, long ceiling, SumTerms terms) {
+        if (ledger.tryReserve(key, amount, ceiling, terms, System.nanoTime())) {
             if (ledger.hasChanges()) {
                 driver.wake();
             }
@@ -55,7 +68,7 @@ final class ClusterSums {
         }
         CompletableFuture<Optional<ClusterState.Reservation>> result = new CompletableFuture<>();
         driver.execute(() -> {
-            ledger.reserve(key, amount, ceiling, System.nanoTime(), decision -> {
+            ledger.reserve(key, amount, ceiling, terms, System.nanoTime(), decision -> {
                 switch (decision) {
                     case RESERVED -> result.complete(Optional.of(reservation(key, amount)));
                     case DENIED -> result.complete(Optional.empty());
@@ -163,7 +176,22 @@ final class ClusterSums {
     private final class Steps implements LedgerDriver.Ledger {
         @Override
         public void tick() {
-            ledger.tick(System.nanoTime(), !scope.members().isIsolated());
+            ledger.tick(System.nanoTime(), clock.millis(), !scope.members().isIsolated());
+            if (followsRecalls) {
+                held.set(
+                        KIND,
+                        ledger.held().entrySet().stream()
+                                .map(one -> new HeldCredit.Part(
+                                        KIND,
+                                        one.getKey(),
+                                        one.getValue().given(),
+                                        one.getValue().remaining()))
+                                .toList());
+            }
+            if (!ledger.held().isEmpty()) {
+                followRecalls();
+                driver.wakeAfter(RESTING_TICK);
+            }
         }
 
         @Override
@@ -187,7 +215,7 @@ final class ClusterSums {
 
         @Override
         public boolean isIdle() {
-            return ledger.isIdle();
+            return ledger.isIdle() || ledger.isResting();
         }
     }
 
@@ -198,7 +226,7 @@ final class ClusterSums {
             sweptDay = today;
             log.dropExpired(clock.instant());
         }
-        log.writeRows(command(write.claims()), ClusterLog.UNTIL_WRITTEN)
+        log.writeRows(command(write), ClusterLog.UNTIL_WRITTEN)
                 .whenComplete((result, failure) -> driver.execute(() -> {
                     if (failure == null && result.isPresent()) {
                         ledger.onWritten(result.get().refused(), result.get().counts(), System.nanoTime());
@@ -211,7 +239,8 @@ final class ClusterSums {
     }
 
     /** The claims keep their order, so that the results are in that order too. */
-    private static Command command(List<SumLedger.Claim> claims) {
+    private static Command command(SumLedger.Write write) {
+        List<SumLedger.Claim> claims = write.claims();
         List<Rows> parts = new ArrayList<>();
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < claims.size(); i++) {
@@ -223,6 +252,35 @@ final class ClusterSums {
                 rows.clear();
             }
         }
-        return new Command(List.of(), List.of(), parts);
+        return new Command(
+                List.of(), write.recalls().stream().map(ClusterSums::recall).toList(), parts);
+    }
+
+    private static Change recall(SumKey key) {
+        return Change.put(
+                HeldCredit.RECALLS,
+                KIND + Math.floorMod(key.low(), RECALL_ENTRIES),
+                key.high() + " " + key.low() + " " + key.endMillis() + " " + UUID.randomUUID());
+    }
+
+    /** Begins with the first standing credit. A change of the members changes its size. */
+    private void followRecalls() {
+        if (!followsRecalls) {
+            followsRecalls = true;
+            scope.onSystem(system -> Members.onChange(system, driver::wake));
+            log.subscribeLasting(
+                    HeldCredit.RECALLS,
+                    texts -> driver.execute(() -> {
+                        texts.forEach(this::onRecall);
+                        driver.advance();
+                    }));
+        }
+    }
+
+    private void onRecall(String id, String text) {
+        if (id.startsWith(KIND) && !text.isEmpty()) {
+            String[] words = text.split(" ", -1);
+            ledger.onRecall(new SumKey(Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2])));
+        }
     }
 }

@@ -76,6 +76,11 @@ public final class LedgerDriver implements Executor {
         ticks.wake();
     }
 
+    /** Ticks after the delay, also if the ledger is idle. Only the earliest of several times is kept. */
+    public void wakeAfter(Duration delay) {
+        ticks.wakeAfter(delay);
+    }
+
     /** On the driver's thread. */
     public void advance() {
         ledger.step(stopping);

@@ -69,8 +69,12 @@ public sealed interface Frame {
     /** @param set empty if only the position is wanted; {@link Change#UNFOLLOWED} for the names of those sets and of all tables */
     record Read(long id, String set) implements Call {}
 
-    /** The rows with these keys, or with a limit those from the first key on. */
-    record Select(long id, String table, byte[] keys, int limit) implements Call {}
+    /**
+     * The rows with these keys, or with a limit those from the first key on.
+     *
+     * @param atLeast above 0, any voter replies that has applied this index. Otherwise, and in release 0.4.0, only the leader does
+     */
+    record Select(long id, String table, byte[] keys, int limit, long atLeast) implements Call {}
 
     record Sync(Position from) implements Call {}
 

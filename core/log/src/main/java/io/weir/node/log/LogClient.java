@@ -216,18 +216,24 @@ public final class LogClient {
 
     /** As {@link #read}, for a row of the table for each key. */
     public CompletableFuture<Selection> get(String table, List<byte[]> keys, Duration timeout) {
-        return select(table, keys, 0, timeout);
+        return select(table, keys, 0, 0, timeout);
+    }
+
+    /** As {@link #get}, but from the copy of this node's server if that has reached the index. */
+    public CompletableFuture<Selection> getNearby(String table, List<byte[]> keys, long index, Duration timeout) {
+        return select(table, keys, 0, Math.max(1, index), timeout);
     }
 
     /** As {@link #read}, for {@link Table#scan}. */
     public CompletableFuture<Selection> scan(String table, byte[] from, int limit, Duration timeout) {
-        return select(table, List.of(from), limit, timeout);
+        return select(table, List.of(from), limit, 0, timeout);
     }
 
-    private CompletableFuture<Selection> select(String table, List<byte[]> keys, int limit, Duration timeout) {
+    private CompletableFuture<Selection> select(
+            String table, List<byte[]> keys, int limit, long atLeast, Duration timeout) {
         byte[] packed =
                 Row.pack(keys.stream().map(key -> new Row(key, Row.NONE)).toList());
-        return ask(id -> request(new Frame.Select(id, table, packed, limit)), timeout)
+        return ask(id -> request(new Frame.Select(id, table, packed, limit, atLeast)), timeout)
                 .thenApply(Frame.Selected.class::cast)
                 .thenApply(reply -> new Selection(reply.index(), Row.unpack(reply.rows())));
     }

@@ -469,6 +469,10 @@ public final class LogServer {
             voter.state()
                     .since(sync.from(), request.origin().equals(network.self()) ? "" : network.self())
                     .ifPresent(reply);
+        } else if (call instanceof Frame.Select select
+                && select.atLeast() > 0
+                && tables.filter(own -> own.index() >= select.atLeast()).isPresent()) {
+            reply.accept(LogState.select(tables.orElseThrow(), select));
         } else if (voter != null && voter.leads()) {
             lead(voter, call, reply);
         } else if (call instanceof Frame.Read read && read.set().isEmpty() && isAloneWithoutDisk()) {

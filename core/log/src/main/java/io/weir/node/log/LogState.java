@@ -178,6 +178,10 @@ final class LogState {
     }
 
     Frame.Selected select(Frame.Select select) {
+        return select(tables, select);
+    }
+
+    static Frame.Selected select(Tables tables, Frame.Select select) {
         Table table = tables.table(select.table());
         List<Row> keys = Row.unpack(select.keys());
         List<Row> rows = select.limit() > 0

@@ -24,6 +24,7 @@ import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -193,6 +194,24 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     private ClusterQuotas quotas() {
         return scope.keep(ClusterQuotas.class, startQuotas);
+    }
+
+    /** Holds credit for the quotas among these policies that have {@code credit}, and for no others. */
+    public void keepCredit(List<Policy> policies) {
+        List<Policy.RateLimit> limits = new ArrayList<>();
+        for (Policy policy : policies) {
+            if (policy instanceof Policy.RateLimit limit) {
+                limit.withPlanLimits()
+                        .filter(own -> own.allowance()
+                                .quota()
+                                .filter(quota -> quota.credit() > 0)
+                                .isPresent())
+                        .forEach(limits::add);
+            }
+        }
+        if (!limits.isEmpty() || scope.find(ClusterQuotas.class).isPresent()) {
+            quotas().keep(limits);
+        }
     }
 
     @Override

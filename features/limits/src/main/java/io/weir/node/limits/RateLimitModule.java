@@ -139,6 +139,12 @@ public final class RateLimitModule implements NodeModule {
                 ClusterLimits.class,
                 ClusterLimits.start(node.system(), InstantSource.system(), node.get(FormerQuotas.class)));
         node.snapshots().onRemoval(limits::retain);
+        node.snapshots().onActivate(live -> {
+            // A node that joins again keeps its credit while it has no revision.
+            if (live.revision() > 0) {
+                limits.keepCredit(live.document().policies());
+            }
+        });
         limits.registerMetrics(node.metrics());
         node.addWarning(limits::warning);
         node.provide(Limiters.class, limits);

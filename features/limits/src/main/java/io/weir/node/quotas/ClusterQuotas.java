@@ -5,9 +5,11 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.log.Command;
+import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Tables;
+import io.weir.node.policystate.HeldCredit;
 import io.weir.node.policystate.LedgerDriver;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
@@ -17,9 +19,13 @@ import io.weir.node.quotas.decide.QuotaLedger;
 import io.weir.node.state.Limiter;
 import io.weir.node.support.LogThrottle;
 import io.weir.protocol.admin.LimitView;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,7 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the steps of the {@link QuotaLedger} on the replicated log, on one thread. It belongs to the {@link NodeScope}, so credit and
- * unreported counts outlast a removal. Nothing is sent or stored until a quota is used. Thread-safe.
+ * unreported counts outlast a removal. Nothing is sent or stored until a quota is used or has standing credit. Thread-safe.
  */
 public final class ClusterQuotas {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterQuotas.class);
@@ -52,21 +59,33 @@ public final class ClusterQuotas {
     private final FormerQuotas former;
     private final QuotaLedger ledger;
     private final LedgerDriver driver;
-    private final Map<Policy.RateLimit, QuotaLimiter> limiters = new ConcurrentHashMap<>();
+    private final Map<Terms, QuotaLimiter> limiters = new ConcurrentHashMap<>();
     private final LogThrottle warnings = new LogThrottle();
+    private final Steps steps = new Steps();
+    private final HeldCredit held;
     private volatile boolean carriedOver;
+    private volatile List<Policy.RateLimit> kept = List.of();
+    private long renewMillis = Long.MAX_VALUE;
+    private long shownNanos;
 
     public ClusterQuotas(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         scope = NodeScope.of(system);
         this.clock = clock;
         this.former = former;
         log = ClusterLog.get(system);
+        held = HeldCredit.of(system);
         ledger = new QuotaLedger(run());
-        driver = new LedgerDriver(scope, "weir-quotas", "quota-claims", new Steps());
+        driver = new LedgerDriver(scope, "weir-quotas", "quota-claims", steps);
         scope.onSystem(next -> {
             long run = run();
             driver.execute(() -> ledger.continueAs(run));
+            Members.onChange(next, () -> {
+                if (!kept.isEmpty()) {
+                    driver.wake();
+                }
+            });
         });
+        log.subscribeLasting(HeldCredit.RECALLS, this::onRecalls);
     }
 
     private long run() {
@@ -74,11 +93,94 @@ public final class ClusterQuotas {
     }
 
     public Limiter limiter(Policy.RateLimit policy) {
-        return limiters.computeIfAbsent(policy, absent -> {
+        return limiterOf(policy);
+    }
+
+    private QuotaLimiter limiterOf(Policy.RateLimit policy) {
+        return limiters.computeIfAbsent(Terms.of(policy), absent -> {
             // The credit for the former terms would hold up the last requests under the new ones.
             driver.execute(() -> ledger.rest(System.nanoTime()));
             return new QuotaLimiter(policy);
         });
+    }
+
+    /** What an account depends on. Any other change of the policy keeps its credit. */
+    private record Terms(
+            String name, long requests, Policy.Quota.Per per, ZoneId zone, int cost, Policy.WhenOwnerLost whenLost) {
+        static Terms of(Policy.RateLimit policy) {
+            Policy.Quota quota = policy.allowance().quota().orElseThrow();
+            return new Terms(
+                    policy.name(),
+                    quota.requests(),
+                    quota.per(),
+                    quota.zone(),
+                    policy.cost().tokens(),
+                    policy.whenOwnerLost());
+        }
+    }
+
+    /** Holds credit for these limits from now on, also without requests. Each has a quota with {@code credit}. */
+    public void keep(List<Policy.RateLimit> limits) {
+        driver.execute(() -> {
+            if (!limits.equals(kept)) {
+                kept = limits;
+                renew();
+                driver.advance();
+            }
+        });
+    }
+
+    /** The credit of the next period is taken ahead by as long as credit lasts, so that a cut can span the change. */
+    private void renew() {
+        long now = clock.millis();
+        Map<QuotaAccount, Long> totals = new LinkedHashMap<>();
+        renewMillis = Long.MAX_VALUE;
+        for (Policy.RateLimit policy : kept) {
+            Policy.Quota quota = policy.allowance().quota().orElseThrow();
+            QuotaLimiter limiter = limiterOf(policy);
+            QuotaAccount present = limiter.begin().account;
+            QuotaAccount next = limiter.following(present).account;
+            long total = Math.round(quota.requests() * quota.credit());
+            long aheadMillis = present.endMillis - Math.round((next.endMillis - present.endMillis) * quota.credit());
+            totals.put(present, total);
+            if (now >= aheadMillis) {
+                totals.put(next, total);
+            }
+            renewMillis = Math.min(renewMillis, now >= aheadMillis ? present.endMillis : aheadMillis);
+        }
+        ledger.keep(totals, System.nanoTime());
+        showCredit();
+    }
+
+    private void showCredit() {
+        shownNanos = System.nanoTime();
+        Map<QuotaAccount, Long> used = ledger.mostUsed();
+        held.set(
+                QuotaRows.KIND,
+                kept.stream()
+                        .map(policy -> {
+                            QuotaAccount account = limiterOf(policy).begin().account;
+                            double left = Math.max(0, account.credit() - used.getOrDefault(account, 0L));
+                            return new HeldCredit.Part(
+                                    QuotaRows.KIND,
+                                    policy.name(),
+                                    (double) account.credit() / account.limit,
+                                    left / account.limit);
+                        })
+                        .toList());
+    }
+
+    private void onRecalls(Map<String, String> texts) {
+        if (texts.containsKey(QuotaRows.KIND)) {
+            // The position includes a change only after its listeners have run.
+            log.await(log.position(), ClusterLog.TIMEOUT)
+                    .thenRunAsync(
+                            () -> {
+                                ledger.onRecall(log.position().index(), System.nanoTime());
+                                driver.advance();
+                            },
+                            driver);
+        }
     }
 
     public CompletionStage<LimitView.Quota> view(Policy.RateLimit policy, byte[] bytes) {
@@ -120,22 +222,41 @@ public final class ClusterQuotas {
     }
 
     private CompletionStage<List<Long>> counts(List<QuotaKey> keys) {
-        Map<QuotaKey, Long> found = new ConcurrentHashMap<>();
-        CompletableFuture<?>[] reads =
-                keys.stream().collect(Collectors.groupingBy(key -> key.account().table)).entrySet().stream()
-                        .map(table -> count(table.getKey(), table.getValue(), found))
-                        .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(reads)
-                .thenApply(done ->
-                        keys.stream().map(key -> found.getOrDefault(key, 0L)).toList());
+        return read(keys, log::get).thenApply(found -> keys.stream()
+                .map(key -> found.counts.getOrDefault(key.id(), 0L))
+                .toList());
     }
 
-    private CompletableFuture<?> count(String table, List<QuotaKey> keys, Map<QuotaKey, Long> found) {
-        return log.get(table, keys.stream().map(key -> QuotaRows.key(key.id())).toList())
-                .thenAccept(reply -> IntStream.range(0, keys.size())
-                        .forEach(i -> found.put(
-                                keys.get(i), Row.count(reply.rows().get(i).value()))))
-                .toCompletableFuture();
+    /** Counts by id, at or after that index. */
+    private record Found(long index, Map<Long, Long> counts) {}
+
+    private static CompletionStage<Found> read(
+            List<QuotaKey> keys, BiFunction<String, List<byte[]>, CompletionStage<LogClient.Selection>> source) {
+        CompletionStage<Found> all = CompletableFuture.completedFuture(new Found(Long.MAX_VALUE, new HashMap<>()));
+        for (List<QuotaKey> some : keys.stream()
+                .collect(Collectors.groupingBy(key -> key.account().table))
+                .values()) {
+            List<byte[]> rows =
+                    some.stream().map(key -> QuotaRows.key(key.id())).toList();
+            all = all.thenCombine(source.apply(some.get(0).account().table, rows), (found, reply) -> {
+                IntStream.range(0, some.size())
+                        .forEach(i -> found.counts.put(
+                                some.get(i).id(), Row.count(reply.rows().get(i).value())));
+                return new Found(Math.min(found.index, reply.index()), found.counts);
+            });
+        }
+        return all;
+    }
+
+    private void lookUp(QuotaLedger.Lookup lookup) {
+        read(lookup.keys(), (table, rows) -> log.getNearby(table, rows, lookup.index()))
+                .exceptionally(failure -> new Found(-1, Map.of()))
+                .thenAcceptAsync(
+                        found -> {
+                            ledger.onLookup(found.index, found.counts);
+                            driver.advance();
+                        },
+                        driver);
     }
 
     private Set<Long> reachable() {
@@ -163,18 +284,43 @@ public final class ClusterQuotas {
     }
 
     private final class Steps implements LedgerDriver.Ledger {
+        private @Nullable Members lastMembers;
+        private List<?> lastFacts = List.of();
+
+        @SuppressWarnings("ReferenceEquality")
+        private void note(Members members) {
+            if (members != lastMembers) {
+                lastMembers = members;
+                List<?> facts = List.of(reachable(), members.count(), members.hasRegions(), members.isIsolated());
+                if (!facts.equals(lastFacts)) {
+                    lastFacts = facts;
+                    ledger.onMembers(members.hasRegions(), members.isIsolated(), System.nanoTime());
+                }
+            }
+        }
+
         @Override
         public void tick() {
             ledger.tick(System.nanoTime());
+            if (!kept.isEmpty()) {
+                if (clock.millis() >= renewMillis) {
+                    renew();
+                } else if (System.nanoTime() - shownNanos >= TimeUnit.SECONDS.toNanos(1)) {
+                    showCredit();
+                }
+                driver.wakeAfter(Duration.ofMillis(renewMillis - clock.millis()));
+            }
             if (ledger.isStuck(System.nanoTime()) && warnings.tryAcquire()) {
-                LOG.warn("quotas could not be stored on a majority of the nodes; until they can, their requests get 503"
-                        + " or follow on-owner-unavailable: allow");
+                LOG.warn("quotas could not be stored on a majority of the nodes; until they can, requests beyond"
+                        + " this node's credit get 503 or follow on-owner-unavailable: allow");
             }
         }
 
         @Override
         public void step(boolean stopping) {
             Members members = scope.members();
+            note(members);
+            ledger.nextLookup(local(), System.nanoTime()).ifPresent(ClusterQuotas.this::lookUp);
             // Whether the others are reachable is only known to a member.
             if (members.isServing() || stopping) {
                 ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
@@ -200,7 +346,7 @@ public final class ClusterQuotas {
 
         @Override
         public boolean isIdle() {
-            return ledger.isIdle();
+            return ledger.isIdle() || ledger.isResting(System.nanoTime());
         }
     }
 
@@ -270,6 +416,7 @@ public final class ClusterQuotas {
     private final class QuotaLimiter implements Limiter {
         private final Policy.RateLimit policy;
         private volatile @Nullable Period current;
+        private @Nullable Period following;
 
         QuotaLimiter(Policy.RateLimit policy) {
             this.policy = policy;
@@ -283,6 +430,14 @@ public final class ClusterQuotas {
                     : null;
         }
 
+        /** On the driver's thread. The period after this one, which {@link #begin} takes up. */
+        private Period following(QuotaAccount present) {
+            if (following == null || following.sinceMillis != present.endMillis) {
+                following = Period.at(policy, Instant.ofEpochMilli(present.endMillis));
+            }
+            return following;
+        }
+
         /** On the driver's thread. */
         private Period begin() {
             Instant now = clock.instant();
@@ -293,6 +448,9 @@ public final class ClusterQuotas {
                 if (before != null && before.account.endMillis == period.account.endMillis) {
                     period = new Period(before.account, period.prefix, period.sinceMillis); // the clock was set back
                 } else {
+                    if (following != null && following.account.endMillis == period.account.endMillis) {
+                        period = following;
+                    }
                     log.dropExpired(now);
                 }
                 current = period;
@@ -311,6 +469,8 @@ public final class ClusterQuotas {
             long result = ledger.take(period.account, id, local());
             if (ledger.credit.isUrgent()) {
                 driver.wake();
+            } else if (period.account.isStanding()) {
+                driver.wakeSoon();
             }
             return describe(period.account, id, result, now, status);
         }
@@ -326,6 +486,7 @@ public final class ClusterQuotas {
             byte[] copy = Arrays.copyOfRange(bytes, start, end);
             driver.execute(() -> {
                 QuotaKey key = begin().key(copy, 0, copy.length);
+                steps.note(scope.members());
                 ledger.await(key, result -> reply(key, result, loop, waiter), local(), System.nanoTime());
                 driver.wake();
             });

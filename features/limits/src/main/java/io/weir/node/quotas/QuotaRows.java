@@ -6,6 +6,7 @@ import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
+import io.weir.node.policystate.HeldCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
 import io.weir.node.quotas.decide.QuotaLedger;
 import io.weir.protocol.hash.Sha256;
@@ -20,7 +21,7 @@ import java.util.UUID;
 /** How the log stores quotas: a table for each end of a period, and one set with the credit. Part of the stored format. */
 public final class QuotaRows {
     public static final String GRANTS = Change.UNFOLLOWED + "credit";
-    private static final String KIND = "quota";
+    static final String KIND = "quota";
     private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(Sha256::digest);
 
     private QuotaRows() {}
@@ -66,14 +67,22 @@ public final class QuotaRows {
         changes.add(
                 Change.put(GRANTS, Long.toString(write.run()), write.holding().encode()));
         write.version().ifPresent(version -> changes.add(Change.put(GRANTS, QuotaGrants.VERSION, version)));
-        if (write.announces()) {
+        if (write.announces() || write.changesMargins()) {
             changes.add(reset());
         }
-        List<Change> conditions = write.expected()
-                .map(grants -> List.of(
-                        Change.put(GRANTS, QuotaGrants.VERSION, grants.version()),
-                        Change.put(GRANTS, QuotaGrants.RESETS, grants.resets())))
-                .orElse(List.of());
+        if (write.changesMargins()) {
+            changes.add(Change.put(GRANTS, QuotaGrants.MARGINS, QuotaGrants.encode(write.margins())));
+        }
+        if (write.recalls()) {
+            changes.add(Change.put(HeldCredit.RECALLS, KIND, UUID.randomUUID().toString()));
+        }
+        QuotaGrants expected = write.planned();
+        List<Change> conditions = new ArrayList<>();
+        conditions.add(Change.put(GRANTS, QuotaGrants.MARGINS, QuotaGrants.encode(expected.margins())));
+        if (write.exclusive()) {
+            conditions.add(Change.put(GRANTS, QuotaGrants.VERSION, expected.version()));
+            conditions.add(Change.put(GRANTS, QuotaGrants.RESETS, expected.resets()));
+        }
         List<Rows> parts = new ArrayList<>();
         List<Row> rows = new ArrayList<>();
         List<QuotaLedger.Claim> claims = write.claims();

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -39,6 +40,20 @@ public final class SumAccount {
     /** The credit was granted under this ceiling. */
     volatile long ceiling;
 
+    /** That of the latest reservation. Standing credit follows a higher one without a request that waits. */
+    volatile long latestCeiling;
+
+    /** Those of the latest reservation. */
+    volatile SumTerms terms = SumTerms.DEFAULT;
+
+    /** The number of nodes among which standing credit is divided. It never falls, because nodes that are cut off keep theirs. */
+    int holders = 1;
+
+    /** Whether the next write asks the other nodes to return their credit. */
+    boolean recalls;
+
+    OptionalLong recallNanos = OptionalLong.empty();
+
     volatile long target;
     volatile long usedNanos;
     volatile long lastAmount;
@@ -58,6 +73,7 @@ public final class SumAccount {
             if (credit.compareAndSet(left, left - amount)) {
                 usedNanos = nowNanos;
                 lastAmount = amount;
+                latestCeiling = underCeiling;
                 return true;
             }
         }
@@ -67,7 +83,15 @@ public final class SumAccount {
     /** Whether the credit is a debt, or more than this node may keep. */
     boolean isOutOfBounds() {
         long left = credit.get();
-        return left < 0 || left > 2 * target;
+        return left < 0 || left > maxCredit();
+    }
+
+    long maxCredit() {
+        return isStanding() ? target : 2 * target;
+    }
+
+    boolean isStanding() {
+        return terms.credit() > 0;
     }
 
     boolean isLow() {
@@ -81,6 +105,17 @@ public final class SumAccount {
     /** The count up to which credit is granted. */
     long creditLimit() {
         return limit(ceiling) - limit(ceiling) / MARGIN_DIVISOR;
+    }
+
+    /**
+     * Near the end it shrinks, and leaves room for the other nodes.
+     *
+     * @param own the credit that this node has within the count
+     */
+    long standingCredit(long own) {
+        long share = Math.round(limit(ceiling) * terms.credit()) / holders;
+        long room = (creditLimit() - seen.sum.taken() + own) / 2;
+        return room >= share ? share : room >= lastAmount ? room : 0;
     }
 
     long wantedCredit(int members) {

@@ -1,23 +1,29 @@
 package io.weir.node.policystate.decide;
 
 import io.weir.policy.api.ClusterState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * A node's side of all shared sums. The log has three counts for each: what nodes have <b>taken</b>, which it keeps below the ceiling, what
  * they have <b>settled</b> of that, and what was <b>added</b> to the ceiling. Nothing is reserved before the log has counted it as
  * taken, and nothing is given back twice. So any failure can only leave the count too high.
+ *
+ * <p><b>Standing</b> credit is larger and is kept for longer, so that a node can serve while it is cut off. Near the end of a sum, a
+ * <b>recall</b> makes all nodes return theirs.
  *
  * <p>One {@link Write} is under way at a time. Confined to one thread, except where a method says so.
  */
@@ -27,6 +33,11 @@ public final class SumLedger {
 
     /** Credit is returned this long after the last reservation. */
     private static final long HOLD_NANOS = 10_000 * MILLIS;
+
+    /** The same for standing credit. It does not end while the node is cut off. */
+    private static final long STANDING_NANOS = 3_600_000 * MILLIS;
+
+    private static final long RECALL_NANOS = 5_000 * MILLIS;
 
     /** Between the writes for a sum that is used up. */
     private static final long PAUSE_NANOS = 100 * MILLIS;
@@ -41,6 +52,10 @@ public final class SumLedger {
     private final Queue<SumAccount> changed = new ConcurrentLinkedQueue<>();
     private final Set<SumAccount> pending = new LinkedHashSet<>();
     private List<Item> writing = List.of();
+    private final Deque<Waiter> byAge = new ArrayDeque<>();
+    private Map<String, Held> held = Map.of();
+    private boolean resting;
+    private int members;
     private long sweptNanos;
     private boolean stopping;
 
@@ -54,7 +69,10 @@ public final class SumLedger {
     public record Claim(SumKey key, Count count, long amount, long ceiling) {}
 
     /** One command; then call {@link #onWritten} or {@link #onFailure}. */
-    public record Write(List<Claim> claims) {}
+    public record Write(List<Claim> claims, List<SumKey> recalls) {}
+
+    /** Standing credit, as fractions of a ceiling: the most that a key was given, and the least that one has left. */
+    public record Held(double given, double remaining) {}
 
     public enum Decision {
         RESERVED,
@@ -101,8 +119,11 @@ public final class SumLedger {
             int last) {}
 
     /** Reserves from this node's credit. Any thread. Afterwards, see {@link #hasChanges}. */
-    public boolean tryReserve(SumKey key, long amount, long ceiling, long nowNanos) {
+    public boolean tryReserve(SumKey key, long amount, long ceiling, SumTerms terms, long nowNanos) {
         SumAccount account = accounts.get(key);
+        if (account != null && account.terms.credit() != terms.credit()) {
+            account.terms = terms;
+        }
         boolean taken = account != null && account.take(amount, ceiling, nowNanos);
         if (account != null && taken && account.isLow()) {
             note(account);
@@ -113,7 +134,7 @@ public final class SumLedger {
     /** Any thread. Returns false, and does nothing, if the log must know at once: then call {@link #settle}. */
     public boolean trySettle(SumKey key, long reserved, long amount) {
         SumAccount account = accounts.get(key);
-        if (account == null || amount > reserved || reserved - amount > 2 * account.target - account.credit.get()) {
+        if (account == null || amount > reserved || reserved - amount > account.maxCredit() - account.credit.get()) {
             return false;
         }
         book(account, reserved, amount);
@@ -156,10 +177,18 @@ public final class SumLedger {
     }
 
     /** Decides exactly once, now or in a later call. A denial rests on counts that were read after this call. */
-    public void reserve(SumKey key, long amount, long ceiling, long nowNanos, Consumer<Decision> callback) {
+    public void reserve(
+            SumKey key, long amount, long ceiling, SumTerms terms, long nowNanos, Consumer<Decision> callback) {
         SumAccount account = accounts.computeIfAbsent(key, SumAccount::new);
         account.usedNanos = nowNanos;
-        account.waiters.add(new Waiter(amount, ceiling, nowNanos, callback));
+        account.terms = terms;
+        Waiter waiter = new Waiter(amount, ceiling, nowNanos, callback);
+        // They would pile up while the node is cut off.
+        while (!account.waiters.isEmpty() && account.waiters.element().decided) {
+            account.waiters.remove();
+        }
+        account.waiters.add(waiter);
+        byAge.add(waiter);
         note(account);
     }
 
@@ -177,7 +206,26 @@ public final class SumLedger {
         accounts.values().forEach(this::rest);
     }
 
+    /** Returns the standing credit of this sum. */
+    public void onRecall(SumKey key) {
+        SumAccount account = accounts.get(key);
+        if (account != null && account.isStanding()) {
+            rest(account);
+        }
+    }
+
+    /** By policy, as of the last second. */
+    public Map<String, Held> held() {
+        return held;
+    }
+
+    /** Whether only unused standing credit is left, for which a tick each minute is enough. */
+    public boolean isResting() {
+        return resting && isSettled();
+    }
+
     private void rest(SumAccount account) {
+        account.terms = SumTerms.DEFAULT;
         account.target = 0;
         note(account);
     }
@@ -196,41 +244,65 @@ public final class SumLedger {
      *
      * @param connected if false, nobody waits
      */
-    public void tick(long nowNanos, boolean connected) {
+    public void tick(long nowNanos, long nowMillis, boolean connected) {
         collect();
-        Stream.concat(
-                        writing.stream().flatMap(item -> item.waiters.stream()),
-                        pending.stream().flatMap(account -> account.waiters.stream()))
-                .filter(waiter -> !connected || nowNanos - waiter.sinceNanos >= MAX_WAIT_NANOS)
-                .forEach(waiter -> waiter.decide(Decision.UNKNOWN));
-        pending.forEach(account -> account.waiters.removeIf(waiter -> waiter.decided));
+        while (!byAge.isEmpty()
+                && (!connected || byAge.element().decided || nowNanos - byAge.element().sinceNanos >= MAX_WAIT_NANOS)) {
+            byAge.remove().decide(Decision.UNKNOWN);
+        }
         if (Math.abs(nowNanos - sweptNanos) >= HOLD_NANOS / 10) {
             sweptNanos = nowNanos;
-            // An account that is still referred to goes on without credit.
-            for (Iterator<SumAccount> all = accounts.values().iterator(); all.hasNext(); ) {
-                SumAccount account = all.next();
-                if (nowNanos - account.usedNanos >= HOLD_NANOS) {
-                    all.remove();
-                    rest(account);
+            sweep(nowNanos, nowMillis, connected);
+        }
+    }
+
+    private void sweep(long nowNanos, long nowMillis, boolean connected) {
+        Map<String, Held> found = new HashMap<>();
+        resting = true;
+        for (Iterator<SumAccount> all = accounts.values().iterator(); all.hasNext(); ) {
+            SumAccount account = all.next();
+            long unused = nowNanos - account.usedNanos;
+            boolean standing = account.isStanding() && account.target > 0 && nowMillis < account.key.endMillis();
+            resting &= unused >= HOLD_NANOS;
+            if (standing ? connected && unused >= STANDING_NANOS : unused >= HOLD_NANOS) {
+                // An account that is still referred to goes on without credit.
+                all.remove();
+                rest(account);
+            } else if (standing) {
+                if (account.holders < members) {
+                    account.holders = members;
+                    account.target = Math.min(account.target, account.standingCredit(account.target));
+                    note(account);
                 }
+                double limit = Math.max(1, account.limit(account.ceiling));
+                found.merge(
+                        account.terms.policy(),
+                        new Held(account.target / limit, Math.max(0, account.credit.get()) / limit),
+                        (one, other) ->
+                                new Held(Math.max(one.given, other.given), Math.min(one.remaining, other.remaining)));
             }
         }
+        held = found;
     }
 
     private void collect() {
         for (SumAccount account = changed.poll(); account != null; account = changed.poll()) {
             pending.add(account);
+            resting = false;
         }
     }
 
     /** Begins the next write, if one is due and none is under way. */
     public Optional<Write> next(int members, long nowNanos) {
+        resting &= members == this.members;
+        this.members = members;
         if (!writing.isEmpty()) {
             return Optional.empty();
         }
         collect();
         List<Item> items = new ArrayList<>();
         List<Claim> claims = new ArrayList<>();
+        List<SumKey> recalls = new ArrayList<>();
         for (Iterator<SumAccount> all = pending.iterator(); all.hasNext() && claims.size() < MAX_CLAIMS; ) {
             SumAccount account = all.next();
             // From here on, a change queues it again.
@@ -239,13 +311,17 @@ public final class SumLedger {
                     || account.take(waiter.amount, waiter.ceiling, nowNanos) && waiter.decide(Decision.RESERVED));
             if (isDue(account, nowNanos)) {
                 items.add(plan(account, members, claims));
+                if (account.recalls) {
+                    account.recalls = false;
+                    recalls.add(account.key);
+                }
             }
             if (account.waiters.isEmpty() && account.unreported.get() == 0) {
                 all.remove();
             }
         }
         writing = items;
-        return items.isEmpty() ? Optional.empty() : Optional.of(new Write(claims));
+        return items.isEmpty() ? Optional.empty() : Optional.of(new Write(claims, recalls));
     }
 
     private boolean isDue(SumAccount account, long nowNanos) {
@@ -253,6 +329,7 @@ public final class SumLedger {
         long silence = nowNanos - seen.nanos();
         return account.isOutOfBounds()
                 || account.isLow()
+                || account.recalls
                 || !account.flushes.isEmpty()
                 || account.unreported.get() > 0 && (stopping || silence >= REPORT_NANOS)
                 || account.waiters.stream()
@@ -271,7 +348,11 @@ public final class SumLedger {
         List<Consumer<Boolean>> flushes = List.copyOf(account.flushes);
         account.flushes.clear();
         // Waiting requests get all of the credit, which may also be from a higher ceiling.
-        long kept = waiters.isEmpty() ? account.target : 0;
+        // Standing credit stays if they fit beside it, because the link may fail during this write.
+        boolean standing = account.isStanding();
+        boolean keeps = waiters.stream()
+                .allMatch(waiter -> standing && waiter.ceiling == account.ceiling && mayFit(account, waiter, 0));
+        long kept = keeps ? account.target : 0;
         long before = account.credit.getAndUpdate(left -> Math.max(0, Math.min(left, kept)));
         long held = Math.max(0, Math.min(before, kept));
         long returned = before - held + account.returning;
@@ -279,14 +360,23 @@ public final class SumLedger {
         claims.add(new Claim(account.key, Count.TAKEN, -returned, UNLIMITED));
         for (Waiter waiter : waiters) {
             account.ceiling = waiter.ceiling;
+            account.latestCeiling = waiter.ceiling;
             account.lastAmount = waiter.amount;
             waiter.claim = mayFit(account, waiter, returned) ? claims.size() : -1;
             if (waiter.claim >= 0) {
                 claims.add(new Claim(account.key, Count.TAKEN, waiter.amount, account.limit(waiter.ceiling)));
             }
         }
-        boolean inUse = !stopping && accounts.get(account.key) == account && (account.target > 0 || !waiters.isEmpty());
-        account.target = inUse ? account.wantedCredit(members) : 0;
+        boolean inUse = !stopping
+                && accounts.get(account.key) == account
+                && (standing || account.target > 0 || !waiters.isEmpty());
+        if (inUse && standing) {
+            account.ceiling = Math.max(account.ceiling, account.latestCeiling);
+            account.holders = Math.max(account.holders, members);
+            account.target = account.standingCredit(Math.max(0, before));
+        } else {
+            account.target = inUse ? account.wantedCredit(members) : 0;
+        }
         long more = Math.max(0, account.target - held);
         claims.add(new Claim(account.key, Count.TAKEN, more, account.creditLimit()));
         claims.add(new Claim(account.key, Count.SETTLED, account.unreported.getAndSet(0), UNLIMITED));
@@ -318,6 +408,10 @@ public final class SumLedger {
                 }
             }
             account.seen = new SumAccount.Seen(sum, nowNanos, !denied.isEmpty());
+            if (needsRecall(account, denied, nowNanos)) {
+                account.recalls = true;
+                account.recallNanos = OptionalLong.of(nowNanos);
+            }
             denied.forEach(waiter -> waiter.decide(Decision.DENIED));
             item.flushes.forEach(flush -> flush.accept(true));
             pending.add(account);
@@ -325,10 +419,22 @@ public final class SumLedger {
         writing = List.of();
     }
 
+    /** Ahead of the end, so that no request is denied for credit that lies unused on another node. */
+    private static boolean needsRecall(SumAccount account, List<Waiter> denied, long nowNanos) {
+        ClusterState.Sum sum = account.seen.sum();
+        long unspent = account.limit(account.ceiling) - sum.settled();
+        return account.isStanding()
+                && (account.recallNanos.isEmpty() || nowNanos - account.recallNanos.getAsLong() >= RECALL_NANOS)
+                && nowNanos - account.usedNanos < HOLD_NANOS
+                && sum.taken() > sum.settled()
+                && account.lastAmount <= unspent
+                && (!denied.isEmpty() || account.lastAmount > account.creditLimit() - sum.taken());
+    }
+
     /** The write may have taken effect. What it returned is not returned again, and a debt is charged again. */
     public void onFailure() {
         for (Item item : writing) {
-            item.account.target = 0;
+            item.account.target = item.account.isStanding() ? item.account.target : 0;
             item.account.credit.addAndGet(-item.debt);
             item.waiters.forEach(waiter -> waiter.decide(Decision.UNKNOWN));
             item.flushes.forEach(flush -> flush.accept(false));

@@ -22,6 +22,15 @@ public final class QuotaAccount {
     /** The credit of nodes that cannot report any more. It counts as used by every key. */
     volatile long lost;
 
+    /** From this count on, a key gets no credit. */
+    volatile long threshold;
+
+    /** What all nodes together hold, also without requests. 0 unless the live configuration sets {@code credit}. */
+    volatile long standing;
+
+    /** The number of nodes among which {@link #standing} is divided. */
+    int holders = 1;
+
     volatile boolean used;
     long usedNanos;
 
@@ -34,19 +43,12 @@ public final class QuotaAccount {
         this.table = table;
     }
 
-    /** All credit of a quota together, also that of crashed nodes. */
-    static long margin(long limit) {
-        return limit / 100;
+    public boolean isStanding() {
+        return standing > 0;
     }
 
-    /** From this count on, a key gets no credit. */
-    static long threshold(long limit) {
-        return limit - margin(limit);
-    }
-
-    /** False for a quota that is so small that each request is a claim. */
-    boolean allowsCredit() {
-        return limit >= QuotaLedger.CREDIT_DIVISOR;
+    public long credit() {
+        return credit;
     }
 
     long remaining(long count) {

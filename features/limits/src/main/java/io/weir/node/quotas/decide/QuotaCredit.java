@@ -16,7 +16,7 @@ public final class QuotaCredit {
     public static final long WAIT = -2;
     static final long UNKNOWN = -1;
 
-    /** Keys that share a slot share their credit. */
+    /** Keys that share a slot share their credit, except in {@link #takeExactly}. */
     private static final int SLOTS = 1 << 17;
 
     private static final int PENDING = 0;
@@ -96,7 +96,7 @@ public final class QuotaCredit {
         if (count != UNKNOWN && account.isExhausted(count)) {
             return DENIED;
         }
-        if (count == UNKNOWN || count >= QuotaAccount.threshold(account.limit)) {
+        if (count == UNKNOWN || count >= account.threshold) {
             return WAIT;
         }
         long credit = account.credit;
@@ -114,6 +114,33 @@ public final class QuotaCredit {
             return WAIT;
         }
         noteUrgency(taken, credit);
+        return account.remaining(count + taken);
+    }
+
+    /**
+     * As {@link #take}, for a key whose slot may be filled by other keys, as it is after hours without a report.
+     *
+     * @param reporting the key's amount in the write that is under way
+     */
+    long takeExactly(QuotaKey key, Counts local, Map<QuotaKey, Long> unreported, long reporting) {
+        QuotaAccount account = key.account();
+        View before = view;
+        long count = before.count(account, key.id(), local);
+        if (count == UNKNOWN
+                || count >= account.threshold
+                || reporting + unreported.getOrDefault(key, 0L) + account.cost > account.credit) {
+            return WAIT;
+        }
+        // Each request on a loop now either finds this amount in the slot, or is drained, or is not admitted.
+        slots.addAndGet(slot(key.id()), account.cost);
+        setView(new View(before.floor, before.recentIndex, before.recent));
+        drain(unreported);
+        long taken = reporting + unreported.getOrDefault(key, 0L) + account.cost;
+        if (taken > account.credit) {
+            release(key.id(), account.cost);
+            return WAIT;
+        }
+        unreported.merge(key, account.cost, Long::sum);
         return account.remaining(count + taken);
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,13 +17,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version changes whenever a node takes more credit
  * @param resets changes whenever a count is lowered that may have passed its threshold
+ * @param margins by scope, for the quotas that have had standing credit in their period. Each write has them as a condition
  * @param byRun by the incarnation of each node
  */
-public record QuotaGrants(String version, String resets, Map<Long, Holding> byRun) {
+public record QuotaGrants(String version, String resets, Map<Long, Margin> margins, Map<Long, Holding> byRun) {
     /** Ids of the entries besides those of the runs. Part of the stored format. */
     public static final String VERSION = "version";
 
     public static final String RESETS = "resets";
+
+    /** Release 0.4.0 reads this entry as that of a run whose amounts are 0. */
+    public static final String MARGINS = "0";
+
+    /** The least margin is the quota divided by this. */
+    static final int MARGIN_DIVISOR = 100;
 
     /** Counts and credit outlive their period by this much, for nodes whose clocks are behind. */
     public static final long GRACE_MILLIS = 300_000;
@@ -59,29 +67,69 @@ public record QuotaGrants(String version, String resets, Map<Long, Holding> byRu
         }
     }
 
+    /** The last part of a quota, in which keys get no credit. All credit fits into it, also that of crashed nodes. */
+    public record Margin(long amount, long endMillis) {}
+
     /** A key's count was at least this from that index on. */
     record Observation(long count, long index) {}
 
     public static QuotaGrants decode(Map<String, String> texts) {
         Map<Long, Holding> byRun = new HashMap<>();
+        Map<Long, Margin> margins = new HashMap<>();
         texts.forEach((id, text) -> {
-            if (!id.equals(VERSION) && !id.equals(RESETS)) {
+            if (id.equals(MARGINS)) {
+                Holding.decode(text)
+                        .grants
+                        .forEach(one -> margins.put(one.scope, new Margin(one.limit, one.endMillis)));
+            } else if (!id.equals(VERSION) && !id.equals(RESETS)) {
                 byRun.put(Long.parseLong(id), Holding.decode(text));
             }
         });
-        return new QuotaGrants(texts.getOrDefault(VERSION, ""), texts.getOrDefault(RESETS, ""), byRun);
+        return new QuotaGrants(texts.getOrDefault(VERSION, ""), texts.getOrDefault(RESETS, ""), margins, byRun);
+    }
+
+    /** Equal margins have equal texts. */
+    public static String encode(Map<Long, Margin> margins) {
+        List<Grant> all = new ArrayList<>();
+        new TreeMap<>(margins)
+                .forEach((scope, margin) -> all.add(new Grant(scope, margin.amount, 0, margin.endMillis)));
+        return new Holding(0, all).encode();
+    }
+
+    /** Whether nodes may hold credit of this quota without reporting each second. */
+    boolean hasMargin(QuotaAccount account) {
+        return margins.containsKey(account.scope);
+    }
+
+    /** False for a quota that is so small that each request is a claim. */
+    boolean allowsCredit(QuotaAccount account) {
+        return account.limit >= QuotaShares.CREDIT_DIVISOR || hasMargin(account);
+    }
+
+    /** From this count on, a key gets no credit. */
+    long threshold(QuotaAccount account) {
+        return threshold(account.scope, account.limit);
+    }
+
+    private long threshold(long scope, long limit) {
+        Margin margin = margins.get(scope);
+        return limit - Math.max(limit / MARGIN_DIVISOR, margin == null ? 0 : margin.amount);
+    }
+
+    QuotaGrants withMargins(Map<Long, Margin> next) {
+        return new QuotaGrants(version, resets, next, byRun);
     }
 
     QuotaGrants with(long run, Holding holding) {
         Map<Long, Holding> next = new HashMap<>(byRun);
         next.put(run, holding);
-        return new QuotaGrants(version, resets, next);
+        return new QuotaGrants(version, resets, margins, next);
     }
 
     QuotaGrants without(Set<Long> runs) {
         Map<Long, Holding> next = new HashMap<>(byRun);
         next.keySet().removeAll(runs);
-        return new QuotaGrants(version, resets, next);
+        return new QuotaGrants(version, resets, margins, next);
     }
 
     /** The credit of the runs that are not among these. */
@@ -95,7 +143,7 @@ public record QuotaGrants(String version, String resets, Map<Long, Holding> byRu
                 account,
                 (run, grant) -> key == null
                         || !running.contains(run)
-                        || key.count < QuotaAccount.threshold(grant.limit)
+                        || key.count < threshold(grant.scope, grant.limit)
                         || Objects.requireNonNull(byRun.get(run)).seen < key.index);
     }
 
@@ -104,7 +152,8 @@ public record QuotaGrants(String version, String resets, Map<Long, Holding> byRu
         for (Map.Entry<Long, Holding> holding : byRun.entrySet()) {
             for (Grant grant : holding.getValue().grants) {
                 if (grant.scope == account.scope && counts.test(holding.getKey(), grant)) {
-                    sum += grant.amountOf(account.limit);
+                    // A region that is cut off goes on using all of its standing credit.
+                    sum += hasMargin(account) ? grant.amount : grant.amountOf(account.limit);
                 }
             }
         }

@@ -2,7 +2,6 @@ package io.weir.node.quotas.decide;
 
 import io.weir.node.quotas.decide.QuotaCredit.Counts;
 import io.weir.node.quotas.decide.QuotaCredit.View;
-import io.weir.node.quotas.decide.QuotaGrants.Grant;
 import io.weir.node.quotas.decide.QuotaGrants.Holding;
 import io.weir.node.quotas.decide.QuotaGrants.Observation;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -26,19 +26,20 @@ import org.jspecify.annotations.Nullable;
  * A node's side of all quotas. Not thread-safe.
  *
  * <p>The log has one count for each key. A node takes <b>credit</b> for a whole quota: it may admit that much of any key beyond the
- * count that it knows, and reports all keys in one write. All credit together stays within the last 1 % of the quota, and a key that
+ * count that it knows, and reports all keys in one write. All credit together stays within the <b>margin</b>, by default the last 1 %, and a key that
  * has reached this part gets none. Its requests are <b>claims</b>, which the log grants up to a ceiling: the quota, less the credit of
  * each node that may not know yet. A node that has crashed never will, so its credit is lost.
  *
  * <p>The log has the credit under the <b>run</b>, the node's id as a member. A node that was removed joins again under another. Its next
  * write moves the credit there, and reports all that it has admitted meanwhile.
  *
- * <p>{@link QuotaRefunds} describes how a count is lowered again. One {@link Step} is under way at a time.
+ * <p><b>Standing</b> credit is held without requests and without heartbeats. A node that sees a key enter the margin writes a
+ * <b>recall</b> instead, after which each holder reports once. The log has the margin of such a quota, and rejects the writes of a node
+ * that assumes another. So no credit is renewed under an outdated threshold.
+ *
+ * <p>{@link QuotaRefunds} describes how a count is lowered again. One {@link Step} is under way at a time, and one {@link Lookup} beside it.
  */
 public final class QuotaLedger {
-    /** The credit of all running nodes is at most the quota divided by this, which bounds what a crash costs. */
-    static final int CREDIT_DIVISOR = 1_000;
-
     private static final long MILLIS = 1_000_000;
     private static final long REPORT_NANOS = 500 * MILLIS;
 
@@ -64,6 +65,9 @@ public final class QuotaLedger {
 
     private static final int MAX_OBSERVED = 50_000;
 
+    /** For each member, the most by which a node delays its next attempt to raise standing credit. Only one of a race succeeds. */
+    private static final long BACKOFF_NANOS = 400 * MILLIS;
+
     public final QuotaCredit credit = new QuotaCredit();
     public final QuotaRefunds refunds = new QuotaRefunds();
 
@@ -77,6 +81,28 @@ public final class QuotaLedger {
     private final Map<QuotaKey, Observation> observed = new LinkedHashMap<>();
 
     private Map<QuotaKey, Long> unreported = new HashMap<>();
+    private Map<QuotaKey, Long> reporting = Map.of();
+    private @Nullable Lookup lookup;
+    private long lookupNanos;
+
+    /** How far the nearest copy of the counts is known to be: this node's own, or that of its home. */
+    private long copyIndex;
+
+    /** The index of a recall that this node has not replied to; otherwise 0. */
+    private long recalledIndex;
+
+    private OptionalLong recallNanos = OptionalLong.empty();
+    private boolean recalls;
+
+    /** When a write last lost a race. */
+    private OptionalLong rejectedNanos = OptionalLong.empty();
+
+    /** The log may have another holding than this node. */
+    private boolean unconfirmed;
+
+    private boolean standing;
+    private boolean regions;
+    private boolean isolated;
     private long run;
     private long nextRun;
     private @Nullable QuotaGrants grants;
@@ -104,10 +130,15 @@ public final class QuotaLedger {
     /** Read these counts from the leader; then call {@link #onCounts}. */
     public record Peek(List<QuotaKey> keys) implements Step {}
 
+    /** Read these counts from the nearest copy that has this index; then call {@link #onLookup}. */
+    public record Lookup(List<QuotaKey> keys, long index) {}
+
     /**
      * One command; then call {@link #onWritten} or {@link #onRejected}.
      *
-     * @param expected its version and its resets are conditions
+     * @param planned the grants with this write's holding. Its margins are a condition
+     * @param exclusive whether the version and the resets are conditions too
+     * @param margins those after the write
      * @param version the next one, if this node takes more credit
      * @param expired runs whose holdings are removed
      * @param claims the first {@code reports} of them have no ceiling, and the next {@code refunds} have negative amounts
@@ -115,7 +146,10 @@ public final class QuotaLedger {
      */
     public record Write(
             long run,
-            Optional<QuotaGrants> expected,
+            QuotaGrants planned,
+            boolean exclusive,
+            Map<Long, QuotaGrants.Margin> margins,
+            boolean recalls,
             Optional<String> version,
             Holding holding,
             List<Long> expired,
@@ -125,6 +159,10 @@ public final class QuotaLedger {
             boolean announces,
             Map<QuotaAccount, Long> credits)
             implements Step {
+        public boolean changesMargins() {
+            return !margins.equals(planned.margins());
+        }
+
         List<Claim> refunded() {
             return claims.subList(reports, reports + refunds);
         }
@@ -135,6 +173,7 @@ public final class QuotaLedger {
         final LongConsumer callback;
         final long sinceNanos;
         long count = QuotaCredit.UNKNOWN;
+        boolean lacksCount;
         boolean peeked;
         boolean inWrite;
         boolean admittedUncounted;
@@ -155,6 +194,62 @@ public final class QuotaLedger {
     /** This node joins again under another run. It goes on using its credit, which the log has under one run or the other. */
     public void continueAs(long next) {
         nextRun = next;
+    }
+
+    /** Sets the accounts with standing credit, and for each what all nodes together hold. */
+    public void keep(Map<QuotaAccount, Long> totals, long nowNanos) {
+        for (QuotaAccount account : accounts) {
+            if (account.isStanding() && !totals.containsKey(account)) {
+                account.standing = 0;
+                account.used = false;
+                account.usedNanos = nowNanos - HOLD_NANOS;
+                unconfirmed = true;
+            }
+        }
+        totals.forEach((account, total) -> {
+            if (account.standing != total) {
+                account.standing = total;
+                account.usedNanos = nowNanos;
+                accounts.add(account);
+                outdated = true;
+            }
+        });
+        standing = accounts.stream().anyMatch(QuotaAccount::isStanding);
+    }
+
+    /** Call when members have come, gone or become unreachable. */
+    public void onMembers(boolean hasRegions, boolean isIsolated, long nowNanos) {
+        regions = hasRegions;
+        isolated = isIsolated;
+        watch(nowNanos);
+    }
+
+    /** Reads the grants, and goes on doing so for a while if credit is lost or missing. */
+    private void watch(long nowNanos) {
+        outdated |= standing;
+        accounts.stream().filter(QuotaAccount::isStanding).forEach(account -> account.usedNanos = nowNanos);
+    }
+
+    /** @param index at or after that of the recall */
+    public void onRecall(long index, long nowNanos) {
+        recalledIndex = holds ? index : 0;
+        if (accounts.stream().anyMatch(account -> account.lost > 0)) {
+            watch(nowNanos);
+        }
+    }
+
+    /** For each account, the most that one key has used of the credit. */
+    public Map<QuotaAccount, Long> mostUsed() {
+        Map<QuotaAccount, Long> most = new HashMap<>();
+        reporting.forEach((key, amount) -> most.merge(key.account(), amount, Math::max));
+        unreported.forEach(
+                (key, amount) -> most.merge(key.account(), amount + reporting.getOrDefault(key, 0L), Math::max));
+        return most;
+    }
+
+    /** Whether the leader may be far away, or out of reach for long. Counts then come from the nearest copy. */
+    private boolean isStretched() {
+        return regions || standing;
     }
 
     /** Only between two steps, so that the result of a write belongs to the run that has made it. */
@@ -188,7 +283,7 @@ public final class QuotaLedger {
         if (accounts.add(account)) {
             outdated = true;
             accounts.stream()
-                    .filter(other -> other.scope == account.scope && !other.equals(account))
+                    .filter(other -> other.scope == account.scope && !other.equals(account) && !other.isStanding())
                     .forEach(former -> {
                         former.used = false;
                         former.usedNanos = nowNanos - HOLD_NANOS;
@@ -198,7 +293,7 @@ public final class QuotaLedger {
         refunds.drain();
         if (!decidesLocally(waiter, local)) {
             waiters.add(waiter);
-            if (isStuck(nowNanos)) {
+            if (isStuck(nowNanos) && !needsLookup(waiter)) {
                 giveUp(waiter);
             }
         }
@@ -224,20 +319,43 @@ public final class QuotaLedger {
         if (admitsOnRefund(waiter, local)) {
             return true;
         }
-        if (refunds.isWriting(waiter.key)) {
+        QuotaKey key = waiter.key;
+        QuotaAccount account = key.account();
+        boolean refunding = refunds.isWriting(key);
+        if (refunding && !account.isStanding()) {
             return false;
         }
-        long result = waiter.key.account().isExhausted(Math.max(0, waiter.count))
+        long result = account.isExhausted(Math.max(0, waiter.count))
                 ? QuotaCredit.DENIED
-                : credit.take(waiter.key.account(), waiter.key.id(), local);
-        if (result != QuotaCredit.WAIT) {
-            waiter.callback.accept(result);
+                : credit.take(account, key.id(), local);
+        if (result == QuotaCredit.WAIT && account.isStanding()) {
+            result = credit.takeExactly(key, local, unreported, reporting.getOrDefault(key, 0L));
         }
-        return result != QuotaCredit.WAIT;
+        if (result == QuotaCredit.WAIT || refunding && result == QuotaCredit.DENIED) {
+            waiter.lacksCount = isStretched() && credit.view().count(account, key.id(), local) == QuotaCredit.UNKNOWN;
+            return false;
+        }
+        waiter.callback.accept(result);
+        return true;
     }
 
     public boolean isStuck(long nowNanos) {
-        return failures >= MAX_FAILURES || step != null && nowNanos - stepNanos >= MAX_WAIT_NANOS;
+        return isolated && isStretched()
+                || failures >= MAX_FAILURES
+                || step != null && nowNanos - stepNanos >= MAX_WAIT_NANOS;
+    }
+
+    /** Whether the rest of the key's quota is the credit of nodes that do not report. They may be cut off, and not yet unreachable. */
+    private boolean isReserved(Waiter waiter, long nowNanos) {
+        return isStretched()
+                && !isStuck(nowNanos)
+                && !waiter.key.account().failsOpen
+                && grants != null
+                && !mayFit(grants, waiter);
+    }
+
+    private boolean mayFit(QuotaGrants planned, Waiter waiter) {
+        return waiter.count + waiter.key.account().cost <= ceiling(planned, waiter.key);
     }
 
     private void giveUp(Waiter waiter) {
@@ -261,7 +379,11 @@ public final class QuotaLedger {
         refunds.drain();
         credit.drain(unreported);
         for (Waiter waiter : List.copyOf(waiters)) {
-            if (isStuck(nowNanos) || nowNanos - waiter.sinceNanos >= MAX_WAIT_NANOS) {
+            boolean late = nowNanos - waiter.sinceNanos >= MAX_WAIT_NANOS;
+            if (late && isReserved(waiter, nowNanos)) {
+                waiters.remove(waiter);
+                waiter.callback.accept(QuotaCredit.DENIED);
+            } else if (late || isStuck(nowNanos) && !needsLookup(waiter)) {
                 giveUp(waiter);
             }
         }
@@ -273,7 +395,10 @@ public final class QuotaLedger {
             if (unreported.size() >= MAX_UNREPORTED) {
                 account.credit = 0;
             }
-            if (account.credit == 0 && step == null && nowNanos - account.usedNanos >= HOLD_NANOS) {
+            if (account.credit == 0
+                    && !account.isStanding()
+                    && step == null
+                    && nowNanos - account.usedNanos >= HOLD_NANOS) {
                 account.lost = 0;
                 accounts.remove(account);
             }
@@ -282,6 +407,7 @@ public final class QuotaLedger {
         // A count may have been reset.
         if (step == null
                 && nowNanos - writtenNanos >= 2 * HEARTBEAT_NANOS
+                && (!isStretched() || copyIndex >= view.recentIndex())
                 && !view.recent().isEmpty()) {
             forgetCounts(view.recentIndex());
         }
@@ -298,6 +424,26 @@ public final class QuotaLedger {
         return accounts.isEmpty() && isSettled();
     }
 
+    /** Whether only standing credit is left, so that nothing is due until a request or another call comes. */
+    public boolean isResting(long nowNanos) {
+        return standing
+                && step == null
+                && lookup == null
+                && waiters.isEmpty()
+                && unreported.isEmpty()
+                && refunds.isEmpty()
+                && !unconfirmed
+                && !outdated
+                && !recalls
+                && recalledIndex == 0
+                && credit.view().recent().isEmpty()
+                && accounts.stream().allMatch(account -> account.isStanding() && !isInUse(account, nowNanos));
+    }
+
+    private static boolean isInUse(QuotaAccount account, long nowNanos) {
+        return nowNanos - account.usedNanos < HOLD_NANOS;
+    }
+
     /** Whether the log has all that this node has admitted, and no credit of it. */
     public boolean isSettled() {
         return step == null && waiters.isEmpty() && unreported.isEmpty() && refunds.isEmpty() && !holds;
@@ -305,7 +451,9 @@ public final class QuotaLedger {
 
     /** Returns the credit of the quotas that get no further request. */
     public void rest(long nowNanos) {
-        accounts.forEach(account -> account.usedNanos = nowNanos - HOLD_NANOS);
+        accounts.stream()
+                .filter(account -> !account.isStanding())
+                .forEach(account -> account.usedNanos = nowNanos - HOLD_NANOS);
     }
 
     /** Returns all credit, and takes no more. */
@@ -313,9 +461,80 @@ public final class QuotaLedger {
         stopping = true;
     }
 
+    /** Begins the next lookup, if one is due and none is under way. It needs no majority, and waits for no step. */
+    public Optional<Lookup> nextLookup(Counts local, long nowNanos) {
+        if (!isStretched() || lookup != null) {
+            return Optional.empty();
+        }
+        noteCopy(local.index());
+        View view = credit.view();
+        List<QuotaKey> keys = waiters.stream()
+                .filter(this::needsLookup)
+                .map(waiter -> waiter.key)
+                .distinct()
+                .toList();
+        if (keys.isEmpty()
+                && copyIndex < view.recentIndex()
+                && local.index() < 0
+                && !isolated
+                && nowNanos - lookupNanos >= REPORT_NANOS) {
+            // Only to learn the index of the copy.
+            keys = accounts.stream()
+                    .limit(1)
+                    .map(account -> new QuotaKey(account, 0))
+                    .toList();
+        }
+        if (!keys.isEmpty()) {
+            lookup = new Lookup(keys, view.floor());
+            lookupNanos = nowNanos;
+        }
+        return Optional.ofNullable(lookup);
+    }
+
+    /** A core node that has started without a majority may have entries that are not final. */
+    private void noteCopy(long index) {
+        copyIndex = index < 0 || isolated ? copyIndex : index;
+    }
+
+    private boolean needsLookup(Waiter waiter) {
+        return isStretched()
+                && waiter.lacksCount
+                && !waiter.peeked
+                && !waiter.inWrite
+                && waiter.key.account().credit > 0;
+    }
+
+    private record Copied(long index, Map<Long, Long> counts) implements Counts {
+        @Override
+        public long count(QuotaAccount account, long id) {
+            return counts.getOrDefault(id, QuotaCredit.UNKNOWN);
+        }
+    }
+
+    /** @param counts by id, at or after that index; empty with an index of -1 if there was no reply */
+    public void onLookup(long index, Map<Long, Long> counts) {
+        Lookup asked = Objects.requireNonNull(lookup);
+        lookup = null;
+        noteCopy(index);
+        View view = credit.view();
+        if (index >= Math.max(view.floor(), view.recentIndex()) && view.recent().size() < MAX_UNREPORTED) {
+            view.recent().putAll(counts);
+        }
+        Counts copy = new Copied(index, counts);
+        for (Waiter waiter : List.copyOf(waiters)) {
+            if (needsLookup(waiter) && counts.containsKey(waiter.key.id())) {
+                // It is read again if a write has raised the floor meanwhile.
+                waiter.peeked = index >= view.floor() || index < asked.index;
+                if (decidesLocally(waiter, copy)) {
+                    waiters.remove(waiter);
+                }
+            }
+        }
+    }
+
     /** Begins the next step, if one is due and none is under way. */
     public Optional<Step> next(Counts local, int members, long nowNanos, long nowMillis) {
-        if (step != null || failures > 0 && nowNanos - stepNanos < PAUSE_NANOS) {
+        if (step != null || isolated && isStretched() || failures > 0 && nowNanos - stepNanos < PAUSE_NANOS) {
             return Optional.empty();
         }
         changeRun();
@@ -338,38 +557,48 @@ public final class QuotaLedger {
     }
 
     private @Nullable Step plan(QuotaGrants known, Counts local, int members, long nowNanos, long nowMillis) {
-        Map<QuotaAccount, Long> credits = credits(known, members, nowNanos, nowMillis);
+        boolean backsOff = backsOff(members, nowNanos);
+        Map<QuotaAccount, Long> wanted = new LinkedHashMap<>();
+        for (QuotaAccount account : accounts) {
+            account.holders = QuotaShares.holders(account, members);
+            long share = wanted(account, members, nowNanos, nowMillis);
+            wanted.put(account, backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
+        }
+        Map<QuotaAccount, Long> credits = QuotaShares.credits(known, run, wanted);
         View view = credit.view();
-        long seen = Math.max(local.index(), Math.max(view.floor(), view.recentIndex()));
-        QuotaGrants planned = known.with(run, holding(seen, credits));
+        // The link may fail during this write. The floor must then be one that the nearest copy has.
+        long latest = isStretched() ? Math.max(copyIndex, recalledIndex) : view.recentIndex();
+        long seen = Math.max(local.index(), Math.max(view.floor(), latest));
+        QuotaGrants planned = known.with(run, QuotaShares.holding(seen, credits));
         List<Waiter> unknown = waiters.stream()
-                .filter(waiter -> !waiter.peeked && waiter.key.account().credit > 0)
+                .filter(waiter -> !isStretched() && !waiter.peeked && waiter.key.account().credit > 0)
                 .filter(waiter -> view.count(waiter.key.account(), waiter.key.id(), local) == QuotaCredit.UNKNOWN)
                 .toList();
-        List<Waiter> ready = waiters.stream()
-                .filter(waiter -> waiter.count + waiter.key.account().cost <= ceiling(planned, waiter.key))
-                .toList();
-        long silence = nowNanos - writtenNanos;
-        boolean announces = refunds.hasHigh()
-                && (stopping
-                        || announcedNanos.isEmpty()
-                        || nowNanos - announcedNanos.getAsLong() >= members * ANNOUNCE_NANOS);
+        List<Waiter> ready = new ArrayList<>();
+        boolean blocked = false;
+        for (Waiter waiter : waiters) {
+            if (!mayFit(planned, waiter)) {
+                blocked = true;
+                recalls |= planned.hasMargin(waiter.key.account()) && hasPassed(recallNanos, REREAD_NANOS, nowNanos);
+            } else if (!needsLookup(waiter)) {
+                ready.add(waiter);
+            }
+        }
+        boolean announces =
+                refunds.hasHigh() && (stopping || hasPassed(announcedNanos, members * ANNOUNCE_NANOS, nowNanos));
         boolean due = ready.size() > unknown.size()
                 || announces
-                || refunds.hasLow() && (silence >= PAUSE_NANOS || stopping)
-                || credit.isUrgent()
-                || !formerRuns.isEmpty()
                 || credits.entrySet().stream().anyMatch(next -> next.getValue() != next.getKey().credit)
-                || !unreported.isEmpty() && (silence >= REPORT_NANOS || stopping)
-                || holds && (silence >= HEARTBEAT_NANOS || stopping);
-        boolean reads = ready.size() < waiters.size() && nowNanos - readNanos >= PAUSE_NANOS
+                || isReportDue(nowNanos);
+        boolean reads = blocked && nowNanos - readNanos >= PAUSE_NANOS
                 || nowNanos - readNanos >= REREAD_NANOS
                         && accounts.stream()
-                                .anyMatch(account -> account.lost > 0
-                                        || account.credit < wanted(account, members, nowNanos, nowMillis));
+                                .filter(account -> !account.isStanding() || isInUse(account, nowNanos))
+                                .anyMatch(account ->
+                                        account.lost > 0 || account.credit < wanted.getOrDefault(account, 0L));
         // Writes and reads take turns.
         if (due && (!wrote || !reads && unknown.isEmpty())) {
-            return write(planned, credits, ready, announces, nowNanos, nowMillis);
+            return write(planned, credits, ready, announces, backsOff, nowNanos, nowMillis);
         }
         if (reads) {
             return new Read();
@@ -380,43 +609,47 @@ public final class QuotaLedger {
                 : new Peek(unknown.stream().map(waiter -> waiter.key).distinct().toList());
     }
 
+    private static boolean hasPassed(OptionalLong sinceNanos, long nanos, long nowNanos) {
+        return sinceNanos.isEmpty() || nowNanos - sinceNanos.getAsLong() >= nanos;
+    }
+
+    private boolean isReportDue(long nowNanos) {
+        long silence = stopping ? Long.MAX_VALUE : nowNanos - writtenNanos;
+        boolean beats = !standing
+                || stopping
+                || accounts.stream().anyMatch(account -> account.credit > 0 && !account.isStanding());
+        return refunds.hasLow() && silence >= PAUSE_NANOS
+                || credit.isUrgent()
+                || !formerRuns.isEmpty()
+                || recalls && hasPassed(recallNanos, HEARTBEAT_NANOS, nowNanos)
+                || (!unreported.isEmpty() || recalledIndex > 0 || unconfirmed) && silence >= REPORT_NANOS
+                || holds && beats && silence >= HEARTBEAT_NANOS;
+    }
+
+    /** All nodes take standing credit at the same moment. Those that lose the race try again at different times. */
+    private boolean backsOff(int members, long nowNanos) {
+        if (!standing || rejectedNanos.isEmpty()) {
+            return false;
+        }
+        long maxNanos = Math.min(Math.max(1, members) * BACKOFF_NANOS, HOLD_NANOS * 2 / 3);
+        long pause = new SplittableRandom(run ^ rejectedNanos.getAsLong()).nextLong(maxNanos);
+        // At least for one write, which the waiting requests need.
+        if (unconfirmed || !hasPassed(rejectedNanos, pause, nowNanos)) {
+            return true;
+        }
+        // The version has changed since. The next attempt follows a read.
+        rejectedNanos = OptionalLong.empty();
+        outdated = true;
+        return true;
+    }
+
     /** The share of this node, if the quota is in use with these terms. */
     private long wanted(QuotaAccount account, int members, long nowNanos, long nowMillis) {
         boolean inUse = !stopping
                 && unreported.size() < MAX_UNREPORTED
-                && nowNanos - account.usedNanos < HOLD_NANOS
+                && (account.isStanding() || isInUse(account, nowNanos))
                 && nowMillis < account.endMillis;
-        long share = inUse ? account.limit / CREDIT_DIVISOR / Math.max(1, members) : 0;
-        return share - share % account.cost;
-    }
-
-    /** What each account will have after the next write. */
-    private Map<QuotaAccount, Long> credits(QuotaGrants known, int members, long nowNanos, long nowMillis) {
-        Map<QuotaAccount, Long> credits = new LinkedHashMap<>();
-        accounts.forEach(account ->
-                credits.put(account, Math.min(account.credit, wanted(account, members, nowNanos, nowMillis))));
-        for (QuotaAccount account : accounts) {
-            long more = wanted(account, members, nowNanos, nowMillis) - account.credit;
-            if (more > 0) {
-                long all = known.with(run, holding(0, credits)).open(account, running, null);
-                long room = Math.min(
-                        QuotaAccount.margin(account.limit) - all,
-                        account.limit / CREDIT_DIVISOR - (all - account.lost));
-                long gained = Math.max(0, Math.min(more, room));
-                credits.put(account, account.credit + gained - gained % account.cost);
-            }
-        }
-        return credits;
-    }
-
-    private static Holding holding(long seen, Map<QuotaAccount, Long> credits) {
-        List<Grant> all = new ArrayList<>();
-        credits.forEach((account, amount) -> {
-            if (amount > 0) {
-                all.add(new Grant(account.scope, account.limit, amount, account.endMillis));
-            }
-        });
-        return new Holding(seen, all);
+        return inUse ? QuotaShares.share(account, members) : 0;
     }
 
     private long ceiling(QuotaGrants planned, QuotaKey key) {
@@ -428,11 +661,19 @@ public final class QuotaLedger {
             Map<QuotaAccount, Long> credits,
             List<Waiter> ready,
             boolean announces,
+            boolean backsOff,
             long nowNanos,
             long nowMillis) {
         Holding holding = Objects.requireNonNull(planned.byRun().get(run));
         boolean raises = credits.entrySet().stream().anyMatch(next -> next.getValue() > next.getKey().credit);
-        credits.forEach((account, amount) -> account.credit = Math.min(account.credit, amount));
+        Map<Long, QuotaGrants.Margin> margins =
+                backsOff && !raises ? planned.margins() : QuotaShares.margins(planned, credits, nowMillis);
+        QuotaGrants after = planned.withMargins(margins);
+        boolean changesMargins = !margins.equals(planned.margins());
+        credits.forEach((account, amount) -> {
+            account.credit = Math.min(account.credit, amount);
+            account.threshold = Math.min(account.threshold, after.threshold(account));
+        });
         View view = credit.view();
         credit.setView(
                 view.recentIndex() >= holding.seen()
@@ -443,27 +684,50 @@ public final class QuotaLedger {
         List<Claim> claims = new ArrayList<>();
         unreported.forEach((key, amount) -> claims.add(new Claim(key, amount, Long.MAX_VALUE)));
         claims.sort(Comparator.comparingLong(claim -> claim.key.account().endMillis));
+        reporting = unreported;
         unreported = new HashMap<>();
         int reports = claims.size();
-        List<Claim> refunded = refunds.beginWrite(announces);
+        List<Claim> refunded = refunds.beginWrite(after, announces);
         claims.addAll(refunded);
         if (announces) {
             announcedNanos = OptionalLong.of(nowNanos);
+        }
+        if (announces || changesMargins) {
             observed.clear();
             outdated = true;
         }
+        // Below the threshold, a claim fits whatever credit the others take meanwhile. So it need not race with them.
+        boolean low = backsOff
+                && ready.stream()
+                        .allMatch(waiter -> after.hasMargin(waiter.key.account())
+                                && waiter.count + waiter.key.account().cost <= after.threshold(waiter.key.account()));
         for (Waiter waiter : ready) {
             waiter.inWrite = true;
-            claims.add(new Claim(waiter.key, waiter.key.account().cost, ceiling(planned, waiter.key)));
+            claims.add(new Claim(
+                    waiter.key,
+                    waiter.key.account().cost,
+                    low ? after.threshold(waiter.key.account()) : ceiling(after, waiter.key)));
         }
         claiming = ready;
         writtenNanos = nowNanos;
         holds |= raises;
         List<Long> expired = new ArrayList<>(planned.expired(nowMillis));
         expired.addAll(formerRuns);
+        // After a return, it makes the others read that this node's credit is not lost.
+        boolean recalling =
+                recalls && hasPassed(recallNanos, HEARTBEAT_NANOS, nowNanos) || standing && !formerRuns.isEmpty();
+        if (recalling) {
+            recalls = false;
+            recallNanos = OptionalLong.of(nowNanos);
+        }
+        recalledIndex = 0;
+        unconfirmed = false;
         return new Write(
                 run,
-                raises || !ready.isEmpty() || !expired.isEmpty() ? Optional.of(planned) : Optional.empty(),
+                planned,
+                raises || changesMargins || !ready.isEmpty() && !low || !expired.isEmpty(),
+                margins,
+                recalling,
                 raises ? Optional.of(run + ":" + ++versions) : Optional.empty(),
                 holding,
                 expired,
@@ -505,26 +769,34 @@ public final class QuotaLedger {
      */
     public void onWritten(long index, Set<Integer> refused, List<Long> counts) {
         Write write = (Write) Objects.requireNonNull(step);
+        QuotaGrants after = write.planned.withMargins(write.margins);
         Map<Long, Long> recent = new ConcurrentHashMap<>(write.claims.size());
         for (int i = 0; i < write.claims.size(); i++) {
             QuotaKey key = write.claims.get(i).key;
             recent.put(key.id(), counts.get(i));
-            if (write.expected.isPresent()) {
-                observe(key, counts.get(i), index);
+            if (write.exclusive) {
+                observe(after, key, counts.get(i), index);
             }
         }
-        // Others have not left room for new credit before this index. A cluster that was formed anew has lower indexes.
-        long floor = write.version.isPresent()
+        // Others have not left room for new credit, or for a higher threshold, before this index.
+        boolean gains = write.version.isPresent()
+                || write.credits.keySet().stream()
+                        .anyMatch(account -> account.credit > 0 && account.threshold < after.threshold(account));
+        // The counts of the write before are dropped. A cluster that was formed anew has lower indexes.
+        long floor = gains
                 ? index
-                : Math.min(index, credit.view().floor());
+                : Math.min(index, Math.max(credit.view().floor(), credit.view().recentIndex()));
+        copyIndex = Math.min(copyIndex, index);
         credit.setView(new View(floor, index, recent));
+        write.credits.keySet().forEach(account -> account.threshold = after.threshold(account));
         write.claims.subList(0, write.reports).forEach(claim -> credit.release(claim.key.id(), claim.amount));
+        reporting = Map.of();
         write.version.ifPresent(version -> write.credits.forEach((account, amount) -> account.credit = amount));
-        write.expected.ifPresent(before -> {
-            Map<Long, Holding> byRun = new HashMap<>(before.byRun());
+        if (write.exclusive) {
+            Map<Long, Holding> byRun = new HashMap<>(after.byRun());
             write.expired.forEach(byRun::remove);
-            grants = new QuotaGrants(write.version.orElse(before.version()), before.resets(), byRun);
-        });
+            grants = new QuotaGrants(write.version.orElse(after.version()), after.resets(), write.margins, byRun);
+        }
         formerRuns.clear();
         holds = !write.holding.grants().isEmpty();
         waiters.stream()
@@ -545,9 +817,10 @@ public final class QuotaLedger {
         end();
     }
 
-    private void observe(QuotaKey key, long count, long index) {
-        if (count >= QuotaAccount.threshold(key.account().limit) && count < key.account().limit) {
-            observed.putIfAbsent(key, new Observation(count, index));
+    private void observe(QuotaGrants known, QuotaKey key, long count, long index) {
+        if (count >= known.threshold(key.account()) && count < key.account().limit) {
+            recalls |=
+                    observed.putIfAbsent(key, new Observation(count, index)) == null && known.hasMargin(key.account());
             if (observed.size() > MAX_OBSERVED) {
                 observed.remove(observed.keySet().iterator().next());
             }
@@ -568,6 +841,9 @@ public final class QuotaLedger {
 
     /** A condition of the write did not hold. */
     public void onRejected() {
+        if (step instanceof Write write && write.exclusive) {
+            rejectedNanos = OptionalLong.of(stepNanos);
+        }
         takeBack(refunds::takeBack);
         outdated = true;
         end();
@@ -582,6 +858,10 @@ public final class QuotaLedger {
 
     private void takeBack(Consumer<Claim> ofRefund) {
         if (step instanceof Write write) {
+            reporting = Map.of();
+            unconfirmed = standing;
+            recalls |= write.recalls;
+            watch(stepNanos);
             write.refunded().forEach(ofRefund);
             write.claims
                     .subList(0, write.reports)

@@ -103,15 +103,15 @@ public final class QuotaRefunds {
     }
 
     /** The claims for the next write, with negative amounts. Pass each to {@link #onSpent}, {@link #onRefused} or {@link #takeBack}. */
-    List<QuotaLedger.Claim> beginWrite(boolean announced) {
+    List<QuotaLedger.Claim> beginWrite(QuotaGrants grants, boolean announced) {
         List<QuotaLedger.Claim> claims = new ArrayList<>();
         if (announced) {
             high.clear();
         }
         held.forEach((key, amount) -> {
-            long ceiling = announced || !key.account().allowsCredit()
+            long ceiling = announced || !grants.allowsCredit(key.account())
                     ? Long.MAX_VALUE
-                    : QuotaAccount.threshold(key.account().limit) - 1 - amount;
+                    : grants.threshold(key.account()) - 1 - amount;
             if (ceiling < 0) {
                 high.add(key);
             } else if (!high.contains(key)) {
