@@ -43,11 +43,23 @@ public final class ConfigDiff {
         diff.compare(ResourceChange.Kind.PLAN, before.plans(), after.plans(), Plan::name);
         diff.compare(ResourceChange.Kind.WEBHOOK, before.webhooks(), after.webhooks(), Webhook::name);
         diff.compare(ResourceChange.Kind.BACKUP, before.backups(), after.backups(), BackupSchedule::name);
-        if (!before.defaults().equals(after.defaults())) {
-            diff.changes.add(
-                    new ResourceChange(ResourceChange.Kind.DEFAULTS, "authorize", ResourceChange.ChangeType.CHANGED));
-        }
+        diff.compareDefaults(before.defaults(), after.defaults());
         return List.copyOf(diff.changes);
+    }
+
+    private void compareDefaults(GatewayConfig.Defaults before, GatewayConfig.Defaults after) {
+        compareDefault("authorize", before.deniesWithoutRule(), after.deniesWithoutRule());
+        compareDefault("paths", before.paths(), after.paths());
+        compareDefault("plans", before.importance(), after.importance());
+        compareDefault("parts", before.parts(), after.parts());
+        compareDefault("currency", before.currency(), after.currency());
+        compareDefault("scope", before.scope(), after.scope());
+    }
+
+    private void compareDefault(String field, Object before, Object after) {
+        if (!before.equals(after)) {
+            changes.add(new ResourceChange(ResourceChange.Kind.DEFAULTS, field, ResourceChange.ChangeType.CHANGED));
+        }
     }
 
     /** The settings of a route's target are kept among the policies, under a name that ends in the route's. */

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param queue how many requests may wait, or {@link #AUTOMATIC_QUEUE}
  * @param maxWait how long they may wait
  */
-public record Concurrency(int max, int queue, Duration maxWait) {
+public record Concurrency(int max, int queue, Duration maxWait, Reach scope) {
     /** The limit is found from the latency. */
     public static final int ADAPTIVE = 0;
 
@@ -23,6 +23,10 @@ public record Concurrency(int max, int queue, Duration maxWait) {
     public static final int MAX = 1_000_000;
     public static final int DEFAULT_QUEUE = 1024;
     public static final Duration DEFAULT_WAIT = Duration.ofSeconds(5);
+
+    public Concurrency(int max, int queue, Duration maxWait) {
+        this(max, queue, maxWait, Reach.GATEWAY_BY_DEFAULT);
+    }
 
     public boolean isAdaptive() {
         return max == ADAPTIVE;

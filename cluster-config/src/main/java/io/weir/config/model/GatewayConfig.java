@@ -57,14 +57,17 @@ public record GatewayConfig(
      * @param importance by consumer plan, for routes that have none
      * @param parts what the tokens of a part may claim, by its name
      * @param currency of all amounts of money; empty if it has no name
+     * @param scope already applied to the limits and sticky keys that have none
      */
     public record Defaults(
             boolean deniesWithoutRule,
             PathHandling paths,
             Map<String, Importance> importance,
             Map<String, Scope> parts,
-            String currency) {
-        public static final Defaults NONE = new Defaults(false, PathHandling.NONE, Map.of(), Map.of(), "");
+            String currency,
+            Reach scope) {
+        public static final Defaults NONE =
+                new Defaults(false, PathHandling.NONE, Map.of(), Map.of(), "", Reach.GATEWAY);
     }
 
     public Optional<Plan> plan(String name) {

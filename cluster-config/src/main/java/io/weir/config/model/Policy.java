@@ -203,10 +203,11 @@ public interface Policy {
      *
      * @param ratePerSecond tokens per second; 0 if there is no bucket
      * @param burst capacity in tokens
+     * @param scope of the bucket; a quota always counts over the whole gateway
      */
-    record Allowance(double ratePerSecond, long burst, Optional<Quota> quota) {
+    record Allowance(double ratePerSecond, long burst, Optional<Quota> quota, Reach scope) {
         public static Allowance of(double ratePerSecond, long burst) {
-            return new Allowance(ratePerSecond, burst, Optional.empty());
+            return new Allowance(ratePerSecond, burst, Optional.empty(), Reach.GATEWAY_BY_DEFAULT);
         }
 
         public boolean hasRate() {

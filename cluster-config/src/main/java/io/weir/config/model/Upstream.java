@@ -458,7 +458,11 @@ public record Upstream(
         }
 
         /** @param idle the time after which an unused assignment expires */
-        record Learned(RequestKey key, Duration idle) implements Sticky {}
+        record Learned(RequestKey key, Duration idle, Reach scope) implements Sticky {
+            public Learned(RequestKey key, Duration idle) {
+                this(key, idle, Reach.GATEWAY_BY_DEFAULT);
+            }
+        }
     }
 
     /** The timeouts and the retry policy that a route has in place of those of its upstreams, and its importance. */

@@ -48,7 +48,7 @@ public final class ConcurrencyReader {
         int queue =
                 max.equals(Optional.of(Concurrency.ADAPTIVE)) ? Concurrency.AUTOMATIC_QUEUE : Concurrency.DEFAULT_QUEUE;
         Concurrency limit = withQueue(limits, new Concurrency(max.orElse(1), queue, Concurrency.DEFAULT_WAIT));
-        for (String field : List.of("queue", "wait")) {
+        for (String field : List.of("queue", "wait", "scope")) {
             if (limits.has(field) && !limits.has("concurrency") && !limits.has("endpoint-concurrency")) {
                 limits.mistake(
                         field,
@@ -75,7 +75,7 @@ public final class ConcurrencyReader {
         Concurrency limit = limit(fields, new Concurrency(1, 0, Concurrency.DEFAULT_WAIT));
         Map<String, Concurrency> plans = plans(
                 fields.about("Other limits for the consumers with a plan. An item"
-                        + " without `queue` or `wait` has those of the policy."),
+                        + " without `queue`, `wait` or `scope` has those of the policy."),
                 "{ name: gold, max: 100 }",
                 plan -> limit(plan, limit));
         fields.end();
@@ -102,7 +102,7 @@ public final class ConcurrencyReader {
     private static Concurrency limit(MappingReader fields, Concurrency inherited) {
         int max = fields.about("The most requests of one key that may be in flight, over all nodes.")
                 .required("max", NUMBER, 1);
-        return withQueue(fields, new Concurrency(max, inherited.queue(), inherited.maxWait()));
+        return withQueue(fields, new Concurrency(max, inherited.queue(), inherited.maxWait(), inherited.scope()));
     }
 
     private static Concurrency withQueue(MappingReader fields, Concurrency defaults) {
@@ -113,7 +113,8 @@ public final class ConcurrencyReader {
                         .integer("queue", defaults.queue(), 0, Concurrency.MAX),
                 fields.about("How long a request may wait for a slot."
                                 + " `timeouts.total` and `grpc-timeout` also apply.")
-                        .duration("wait", defaults.maxWait(), MIN_WAIT));
+                        .duration("wait", defaults.maxWait(), MIN_WAIT),
+                ReachReader.read(fields, "the whole concurrency limit and its own queue", defaults.scope()));
     }
 
     private static <T> Map<String, T> plans(MappingReader fields, String example, Function<MappingReader, T> read) {

@@ -126,6 +126,7 @@ public final class ConfigReader {
         }
         lists.keepTargets();
         List<Plan> plans = PlanReader.readAll(roots, lists, defaults.deniesWithoutRule());
+        ReachReader.applyDefault(defaults.scope(), lists, plans);
         List<Webhook> webhooks = WebhookReader.readAll(roots);
         List<BackupSchedule> backups = BackupReader.readAll(roots);
         List<Alert> alerts = new ArrayList<>();
@@ -172,7 +173,8 @@ public final class ConfigReader {
                                 "currency",
                                 ValueType.matching(
                                         "name", Pattern.compile("[A-Za-z]{1,20}"), "letters, such as USD or credits"),
-                                ""));
+                                ""),
+                ReachReader.ofDefaults(fields));
         fields.reserved("timeouts", "limits", "policies", "retry").end();
         return defaults;
     }

@@ -52,7 +52,7 @@ public final class MappingReader {
     private final Set<String> known = new LinkedHashSet<>();
 
     private final List<String> reserved = new ArrayList<>();
-    private final Map<String, String> elsewhere = new HashMap<>();
+    private final Map<String, Map.Entry<String, String>> rejected = new HashMap<>();
     private Map<String, String> earlierNames = Map.of();
 
     /** Of the field that is looked up next. */
@@ -440,7 +440,12 @@ public final class MappingReader {
 
     /** Marks a field whose feature exists under another key; it is rejected with {@code instead}. */
     public MappingReader elsewhere(String name, String instead) {
-        elsewhere.put(name, instead);
+        return rejected(name, "is configured in another place", instead);
+    }
+
+    /** Marks a field that users may expect here; it is rejected with this message. */
+    MappingReader rejected(String name, String message, String expected) {
+        rejected.put(name, Map.entry(message, expected));
         return this;
     }
 
@@ -456,8 +461,9 @@ public final class MappingReader {
                 return;
             }
             ConfigLocation place = new ConfigLocation(entry.keyAt(), path.field(name));
-            if (elsewhere.containsKey(name)) {
-                reading.mistakes().add(place, "is configured in another place", elsewhere.get(name));
+            Map.Entry<String, String> reason = rejected.get(name);
+            if (reason != null) {
+                reading.mistakes().add(place, reason.getKey(), reason.getValue());
             } else if (reserved.contains(name)) {
                 reading.mistakes().add(place, "is not supported yet", "");
             } else {

@@ -100,7 +100,7 @@ final class PlanReader {
                 fields.about("The amount for each period.").required("amount", ValueTypes.MONEY, 0L),
                 RateLimitReader.period(fields, 0),
                 RateLimitReader.credit(fields, "at most 1 %, for 10 s"));
-        fields.end();
+        ReachReader.rejectFor("a budget", fields).end();
         return budget;
     }
 

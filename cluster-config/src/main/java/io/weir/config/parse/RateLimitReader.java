@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Reach;
 import io.weir.config.model.RequestKey;
 import io.weir.config.parse.PolicyKind.Rule;
 import java.time.DateTimeException;
@@ -71,6 +72,9 @@ public final class RateLimitReader {
         boolean shadow = fields.about("With `shadow`, the policy counts, but denies and delays nothing and adds no"
                         + " headers. The metric `weir_limit_shadow_denials_total` shows what it would deny.")
                 .valueOr("mode", ValueType.either("shadow", "enforce"), false);
+        if (plans.values().stream().noneMatch(Policy.Allowance::hasRate)) {
+            requireRateForScope(fields, allowance);
+        }
         fields.reserved("window", "algorithm").elsewhere("calendar", "quota").end();
         return new Policy.RateLimit(name, keys, allowance, lost, plans, cost, shadow);
     }
@@ -145,15 +149,33 @@ public final class RateLimitReader {
 
     /** @param inherited has the rate or the quota that {@code fields} leave out */
     private static Policy.Allowance allowance(MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
+        Reach scope = scope(fields, inherited);
         if (!fields.about("These requests are not counted. It takes the place of `rate` and"
                         + " `quota`. On the policy itself, it leaves only the limits of `plans`.")
                 .flag("unlimited", false)) {
-            return limited(fields, inherited, cost);
+            return limited(fields, inherited, cost, scope);
         }
         if (hasLimit(fields)) {
             fields.mistake("unlimited", "cannot be combined with rate, burst and quota", "a limit, or unlimited");
         }
-        return Policy.Allowance.of(0, 0);
+        return new Policy.Allowance(0, 0, Optional.empty(), scope);
+    }
+
+    private static Reach scope(MappingReader fields, Policy.Allowance inherited) {
+        return ReachReader.read(
+                fields,
+                "its own buckets, with the whole `rate`; a `quota` still counts over all regions",
+                inherited.scope());
+    }
+
+    private static Policy.Allowance requireRateForScope(MappingReader fields, Policy.Allowance allowance) {
+        if (fields.has("scope") && allowance.scope().isRegional() && !allowance.hasRate() && !fields.has("rate")) {
+            fields.mistake(
+                    "scope",
+                    "applies only to a rate; quotas and budgets count over all regions",
+                    "scope: region only beside rate");
+        }
+        return allowance;
     }
 
     /** Also makes all three known. */
@@ -165,7 +187,8 @@ public final class RateLimitReader {
                 .isEmpty();
     }
 
-    private static Policy.Allowance limited(MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
+    private static Policy.Allowance limited(
+            MappingReader fields, Policy.Allowance inherited, Policy.Cost cost, Reach scope) {
         Optional<String> rate = fields.about(
                         "How fast a bucket fills, such as `100/s`. A policy needs `rate`, `quota` or both.")
                 .value("rate", ValueType.of(text -> rate(text).map(valid -> text), RATE, ValueTypes.RATE_SYNTAX));
@@ -181,13 +204,13 @@ public final class RateLimitReader {
         Optional<Policy.Quota> quota = fields.about(
                         "A number of requests for each calendar period, alone or beside `rate`.")
                 .child("quota", QUOTA)
-                .map(child -> quota(child, cost))
+                .map(child -> quota(ReachReader.rejectFor("a quota", child), cost))
                 .or(inherited::quota);
         if (!fields.has("rate") && (!fields.has("quota") || given.isPresent())) {
             fields.missing("rate", RATE);
         }
         if (rate.isEmpty()) {
-            return new Policy.Allowance(inherited.ratePerSecond(), inherited.burst(), quota);
+            return new Policy.Allowance(inherited.ratePerSecond(), inherited.burst(), quota, scope);
         }
         double perSecond = rate(rate.get()).orElseThrow();
         double perPeriod = Double.parseDouble(rate.get().substring(0, rate.get().indexOf('/')));
@@ -195,13 +218,18 @@ public final class RateLimitReader {
         if (burst < cost.tokens()) {
             fields.mistake("burst", "is " + burst + ", less than the cost of one request", "at least " + cost.tokens());
         }
-        return new Policy.Allowance(perSecond, burst, quota);
+        return new Policy.Allowance(perSecond, burst, quota, scope);
     }
 
     /** The limits of an item of the top-level {@code plans}, which may have none. */
     static Policy.Allowance ofPlan(MappingReader fields) {
         Policy.Allowance none = Policy.Allowance.of(0, 0);
-        return hasLimit(fields) ? limited(fields, none, Policy.Cost.ONE) : none;
+        Reach scope = scope(fields, none);
+        return requireRateForScope(
+                fields,
+                hasLimit(fields)
+                        ? limited(fields, none, Policy.Cost.ONE, scope)
+                        : new Policy.Allowance(0, 0, Optional.empty(), scope));
     }
 
     private static Policy.Quota quota(MappingReader fields, Policy.Cost cost) {
@@ -264,13 +292,13 @@ public final class RateLimitReader {
             MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
         Map<String, Policy.Allowance> plans = new LinkedHashMap<>();
         fields.about("Other limits for the consumers with a plan. An item that has only `rate`"
-                        + " or only `quota` takes the other from the policy. Its buckets and counts"
+                        + " or only `quota` takes the other from the policy, and likewise `scope`. Its buckets and counts"
                         + " are separate, and `GET /v1/limits` lists them as `NAME/PLAN`.")
                 .items("plans", PLAN, (item, at) -> {
                     MappingReader plan = MappingReader.of(fields.reading(), item, at, PLAN);
                     String name = plan.about("The plan of the consumers to whom this item applies.")
                             .required("name", ValueTypes.NAME.expecting("a plan of consumers"), "");
-                    if (plans.put(name, allowance(plan, inherited, cost)) != null) {
+                    if (plans.put(name, requireRateForScope(plan, allowance(plan, inherited, cost))) != null) {
                         plan.mistake("name", "appears twice", "each plan once");
                     }
                     plan.end();

@@ -6,6 +6,7 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.PathHandling.Aspect;
+import io.weir.config.model.Reach;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.TlsProfile;
 import io.weir.config.model.Upstream;
@@ -319,6 +320,7 @@ final class UpstreamReader {
                 "key");
         Duration idle = fields.about("The endpoint of a `key` is forgotten after this time without a request.")
                 .duration("idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
+        Reach scope = ReachReader.read(fields, "its own endpoint for each value of `key`", Reach.GATEWAY_BY_DEFAULT);
         fields.end();
         if (fields.has("cookie") == fields.has("key")) {
             fields.mistakes().add(fields.place(), "needs one of cookie and key", "exactly one");
@@ -326,7 +328,13 @@ final class UpstreamReader {
         if (fields.has("cookie") && fields.has("idle")) {
             fields.mistake("idle", "has no effect for a cookie, which is stateless", "idle only with key");
         }
-        return cookie.or(() -> learned.map(key -> new Sticky.Learned(key, idle)));
+        if (fields.has("cookie") && scope.isRegional()) {
+            fields.mistake(
+                    "scope",
+                    "is not available for a cookie, which is valid in all regions",
+                    "scope: region only with key");
+        }
+        return cookie.or(() -> learned.map(key -> new Sticky.Learned(key, idle, scope)));
     }
 
     private static Sticky.Cookie cookie(MappingReader fields) {

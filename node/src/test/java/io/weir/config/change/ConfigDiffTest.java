@@ -45,6 +45,9 @@ class ConfigDiffTest {
         assertThat(ConfigDiff.between(read(BASE), read(BASE + "defaults: { authorize: deny }\n")))
                 .extracting(ResourceChange::toString)
                 .containsExactly("defaults authorize: changed");
+        assertThat(ConfigDiff.between(read(BASE), read(BASE + "defaults: { currency: USD, scope: region }\n")))
+                .extracting(ResourceChange::toString)
+                .containsExactly("defaults currency: changed", "defaults scope: changed");
     }
 
     private static GatewayConfig read(String text) {

@@ -3,6 +3,7 @@ package io.weir.node.budget;
 import io.weir.config.model.RequestKey;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.RateLimitReader;
+import io.weir.config.parse.ReachReader;
 import io.weir.config.parse.Syntax;
 import io.weir.config.parse.ValueType;
 import io.weir.config.parse.ValueTypes;
@@ -92,7 +93,7 @@ final class BudgetReader {
                         .anyMatch(fields::has)) {
             fields.missing("prices", "prices beside allow-unbounded, free-usage, response-headers and max-body");
         }
-        fields.end();
+        ReachReader.rejectFor("a budget", fields).end();
         return policy;
     }
 
@@ -110,7 +111,7 @@ final class BudgetReader {
                             != null) {
                         plan.mistake("name", "appears twice", "each plan once");
                     }
-                    plan.end();
+                    ReachReader.rejectFor("a budget", plan).end();
                     return name;
                 });
         return Map.copyOf(plans);
