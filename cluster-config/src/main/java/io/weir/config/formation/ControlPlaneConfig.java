@@ -47,7 +47,18 @@ public final class ControlPlaneConfig {
                 .withFallback(settings.pekko())
                 .withFallback(ofRole)
                 .withFallback(ofStart)
+                .withFallback(ofRegion(settings))
                 .withFallback(resource("pekko.conf")));
+    }
+
+    private static Config ofRegion(NodeSettings settings) {
+        if (settings.region().isEmpty()) {
+            return ConfigFactory.empty();
+        }
+        Config region = resource("region.conf");
+        return settings.isolated() == NodeSettings.IsolationMode.SERVE
+                ? region.withFallback(resource("quiet-region.conf"))
+                : region;
     }
 
     private static Config resource(String name) {

@@ -118,6 +118,10 @@ final class ControlWiring {
     void open(GatewayStager stager, AdminServer admin, Optional<Configuration> document) throws IOException {
         NodeSettings settings = node.settings();
         DataPlane dataPlane = node.get(DataPlane.class);
+        boolean refusesAlone = settings.isolated() == IsolationMode.REFUSE_CREDENTIALS;
+        if (refusesAlone) {
+            revocations.index().freshness().expire(System.nanoTime()); // the listeners may open before the first tick
+        }
         ConfigControl config = ConfigControl.start(system, node.calls(), settings.dataDir(), stager, document);
         node.provide(ConfigControl.class, config);
         node.provide(ConfigService.class, config);
@@ -128,7 +132,7 @@ final class ControlWiring {
                 snapshots.freshness(),
                 revocations.index().freshness(),
                 revocations.freshness(),
-                settings.isolated() == IsolationMode.REFUSE_CREDENTIALS,
+                refusesAlone,
                 new ClusterResync(config)));
         node.provide(
                 ExplainService.class,

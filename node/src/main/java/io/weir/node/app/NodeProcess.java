@@ -73,7 +73,10 @@ final class NodeProcess {
         this.settings = settings;
         this.document = document;
         this.forced = forced;
-        incarnations = new RejoinLoop(new WeirNode(this, document, forced), settings.isolated() != IsolationMode.STOP);
+        incarnations = new RejoinLoop(
+                new WeirNode(this, document, forced),
+                settings.isolated() != IsolationMode.STOP,
+                settings.region().isEmpty());
     }
 
     /**

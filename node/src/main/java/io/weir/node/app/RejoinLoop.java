@@ -36,10 +36,15 @@ final class RejoinLoop {
     private final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
     private volatile Node current;
     private final boolean rejoins;
+    private final boolean backsOff;
     private volatile boolean stopped;
 
-    /** @param rejoins whether to restart a removed node */
-    RejoinLoop(Node first, boolean rejoins) {
+    /**
+     * @param rejoins whether to restart a removed node
+     * @param backsOff false between regions, where removals in a row come from the link, and a pause would only fail the held requests
+     */
+    RejoinLoop(Node first, boolean rejoins, boolean backsOff) {
+        this.backsOff = backsOff;
         this.current = first;
         this.rejoins = rejoins;
     }
@@ -48,7 +53,7 @@ final class RejoinLoop {
     int run(Supplier<Node> next) throws IOException {
         int ended = current.run();
         while ((ended == WeirNode.REMOVED_BY_OTHERS && rejoins || ended == WeirNode.REPLACED) && !stopped) {
-            if (ended == WeirNode.REMOVED_BY_OTHERS) {
+            if (ended == WeirNode.REMOVED_BY_OTHERS && backsOff) {
                 backOff();
             }
             Node again = next.get();

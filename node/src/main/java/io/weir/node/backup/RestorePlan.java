@@ -30,6 +30,7 @@ final class RestorePlan {
             "absent",
             "backend-tokens",
             "cut-off",
+            "voter-regions",
             "dns",
             "holds",
             "kubernetes-pods",

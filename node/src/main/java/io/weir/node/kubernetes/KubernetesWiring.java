@@ -127,6 +127,14 @@ public final class KubernetesWiring {
                         .isPresent();
         if (!elected) {
             resign();
+        } else if (!members.all().stream()
+                .filter(member -> member.hasRole(Members.KUBERNETES_ROLE))
+                .allMatch(members::isNear)) {
+            Optional<ControllerProblem> before = startProblem;
+            resign();
+            startProblem = before;
+            cannotStart(
+                    "nodes of several regions have weir.kubernetes.enabled (expected one region, because it watches one API server)");
         } else if (run == null) {
             if (!pods.entries().caughtUp() || !secrets.chunks().entries().caughtUp()) {
                 return true;
@@ -138,17 +146,21 @@ public final class KubernetesWiring {
                 run = next;
                 LOG.info("this node runs the Kubernetes controller");
             } catch (IOException e) {
-                if (!e.toString().equals(failure)) {
-                    LOG.error("the Kubernetes controller cannot start: {}", e.getMessage());
-                }
-                failure = e.toString();
-                startProblem = Optional.of(new ControllerProblem(
-                        "the Kubernetes controller cannot start: " + e.getMessage(),
-                        startProblem.map(ControllerProblem::since).orElseGet(Instant::now)));
+                cannotStart(String.valueOf(e.getMessage()));
                 return true;
             }
         }
         return false;
+    }
+
+    private void cannotStart(String reason) {
+        if (!reason.equals(failure)) {
+            LOG.error("the Kubernetes controller cannot start: {}", reason);
+        }
+        failure = reason;
+        startProblem = Optional.of(new ControllerProblem(
+                "the Kubernetes controller cannot start: " + reason,
+                startProblem.map(ControllerProblem::since).orElseGet(Instant::now)));
     }
 
     private static Controller controller() throws IOException {

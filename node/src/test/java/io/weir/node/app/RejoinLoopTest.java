@@ -39,7 +39,7 @@ class RejoinLoopTest {
     @Test
     void aStopReachesTheNodeThatTookTheRemovedOnesPlace() throws IOException {
         List<RejoinLoop> all = new ArrayList<>();
-        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true);
+        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true, true);
         all.add(rejoining);
 
         int ended = rejoining.run(() -> new FakeNode("second", () -> all.get(0).stop()));
@@ -58,7 +58,7 @@ class RejoinLoopTest {
     @Test
     void aStopBetweenTwoNodesEndsTheNextOneAtOnce() throws IOException {
         List<RejoinLoop> all = new ArrayList<>();
-        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true);
+        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true, true);
         all.add(rejoining);
 
         int ended = rejoining.run(() -> {

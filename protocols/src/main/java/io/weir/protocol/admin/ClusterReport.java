@@ -1,6 +1,8 @@
 package io.weir.protocol.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +35,18 @@ public record ClusterReport(
      * @param present it is a reachable member
      * @param leader it orders the entries of the log
      * @param problem empty if there is none
+     * @param region empty unless regions are in effect
      */
-    public record Voter(String name, boolean present, boolean leader, String problem) {}
+    public record Voter(
+            String name,
+            boolean present,
+            boolean leader,
+            String problem,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) String region) {
+        public Voter(String name, boolean present, boolean leader, String problem) {
+            this(name, present, leader, problem, "");
+        }
+    }
 
     /** @param since RFC 3339 */
     @Schema(name = "LostNode")

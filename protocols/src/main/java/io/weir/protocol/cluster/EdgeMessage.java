@@ -1,8 +1,13 @@
 package io.weir.protocol.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The membership of edge nodes. Addresses are those of actor systems. */
@@ -22,10 +27,15 @@ public sealed interface EdgeMessage extends ClusterMessage {
     /** @param status as Pekko spells it */
     record Node(String address, long uid, List<String> roles, String status, boolean reachable) {}
 
-    /** An edge node looks for a home. The reply is {@link Offer} or {@link Rejected}. */
-    record Find(String edge) implements EdgeMessage {}
+    /**
+     * An edge node looks for a home. The reply is {@link Offer} or {@link Rejected}.
+     *
+     * @param roles null before release 0.5.0
+     */
+    record Find(String edge, @Nullable List<String> roles) implements EdgeMessage {}
 
-    record Offer(String core) implements EdgeMessage {}
+    /** @param cutOff the sender has no majority, and is in the region of the recipient */
+    record Offer(String core, boolean cutOff) implements EdgeMessage {}
 
     record Rejected(String core, String reason) implements EdgeMessage {}
 
@@ -46,6 +56,8 @@ public sealed interface EdgeMessage extends ClusterMessage {
      * @param members null if the recipient has this version
      * @param revision of the configuration that the sender runs
      * @param entries the digest of the sender's shared entries
+     * @param cutOff as in {@link Offer}
+     * @param roundTrips from the sender to the other regions
      */
     record View(
             String core,
@@ -55,7 +67,10 @@ public sealed interface EdgeMessage extends ClusterMessage {
             @Nullable List<Node> members,
             @Nullable String leader,
             long revision,
-            long entries)
+            long entries,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean cutOff,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+                    Map<String, Duration> roundTrips)
             implements EdgeMessage {}
 
     /** From the leader: the home of this registration is gone. */

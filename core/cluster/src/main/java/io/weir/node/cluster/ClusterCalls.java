@@ -161,7 +161,8 @@ public final class ClusterCalls implements NodeCalls {
     }
 
     @Override
-    public <Q, R> CompletionStage<R> call(String node, Topic<Q, R> topic, Q request, Duration timeout) {
+    public <Q, R> CompletionStage<R> call(String node, Topic<Q, R> topic, Q request, Duration nearby) {
+        Duration timeout = withTrips(nearby);
         return CompletableFuture.completedFuture(request)
                 .thenCompose(body -> send(node, topic.name(), encode(body, PART_BYTES), timeout))
                 .thenApplyAsync(reply -> decode(reply, topic.reply()), system.executionContext())
@@ -185,8 +186,13 @@ public final class ClusterCalls implements NodeCalls {
     public <M, R> CompletionStage<R> ask(
             String node, String actorName, Function<ActorRef<R>, M> request, Duration timeout) {
         return this.<M>actor(node, actorName)
-                .map(peer -> AskPattern.<M, R>ask(peer, request::apply, timeout, system.scheduler()))
+                .map(peer -> AskPattern.<M, R>ask(peer, request::apply, withTrips(timeout), system.scheduler()))
                 .orElseGet(() -> failed(node + " cannot be called"));
+    }
+
+    /** One for the call, and one for a packet that is sent again. */
+    private Duration withTrips(Duration timeout) {
+        return RoundTrips.get(system).extend(timeout, 2);
     }
 
     private <M> Optional<ActorRef<M>> actor(String node, String actorName) {

@@ -60,6 +60,7 @@ public final class ClusterLog implements Extension {
     public static final Duration UNTIL_WRITTEN = Duration.ofDays(3_650);
 
     private static final int NEVER = -1;
+    private static final Duration FILL_INTERVAL = Duration.ofMillis(200);
     private static final ExtensionId<ClusterLog> ID = new ExtensionId<>() {
         @Override
         public ClusterLog createExtension(ActorSystem<?> system) {
@@ -99,6 +100,7 @@ public final class ClusterLog implements Extension {
         volatile Supplier<Optional<Tables>> voters = Optional::empty;
         volatile Runnable onDistrust = () -> {};
         volatile boolean admitted;
+        volatile boolean startsAlone;
         volatile boolean ended;
 
         Attachment(ActorSystem<?> system) {
@@ -319,7 +321,10 @@ public final class ClusterLog implements Extension {
         Map<String, CompletableFuture<Boolean>> replies = new TreeMap<>();
         for (Member member : members.expected()) {
             CompletableFuture<Boolean> reply = members.isReachable(member)
-                    ? client.await(member.address().toString(), position, confirmWithin)
+                    ? client.await(
+                                    member.address().toString(),
+                                    position,
+                                    roundTrips().extend(confirmWithin, 3))
                             .handle((done, failure) -> failure == null)
                     : CompletableFuture.completedFuture(false);
             replies.merge(Members.name(member), reply, (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
@@ -378,6 +383,11 @@ public final class ClusterLog implements Extension {
         return client.position();
     }
 
+    /** Whether this node's copy may have entries that never become final. */
+    public boolean isProvisional() {
+        return client.isProvisional();
+    }
+
     /** Removes the voter with this name, unless it runs. */
     public CompletionStage<Removal> removeVoter(String name) {
         return withMajority(() -> client.removeVoter(name, TIMEOUT));
@@ -396,7 +406,32 @@ public final class ClusterLog implements Extension {
         return covered == absences.get();
     }
 
-    /** Completes when this node has caught up for the first time in this actor system. A core node is a voter by then. */
+    public RoundTrips roundTrips() {
+        return RoundTrips.get(system());
+    }
+
+    /** Lets this node start with the state that its region has, if that is cut off: an edge node with that of its home. */
+    public void startAlone() {
+        if (Members.of(system()).isCore()) {
+            client.distrust(); // it has the last snapshot
+        }
+        attachment().startsAlone = true;
+        checkConnection();
+    }
+
+    /** Whether this core node is the home of its region's edge nodes, although it has no majority. */
+    public boolean sheltersEdges() {
+        Members members = Members.of(system());
+        return members.isCore()
+                && members.isUp()
+                && members.isCutOffRegion()
+                && attachment().first.isDone();
+    }
+
+    /**
+     * Completes when this node has caught up for the first time in this actor system; a core node is a voter by then. After
+     * {@link #startAlone}, the state of its region is enough.
+     */
     public CompletionStage<Void> whenCaughtUp() {
         return attachment().first.minimalCompletionStage();
     }
@@ -467,16 +502,32 @@ public final class ClusterLog implements Extension {
         Attachment present = attachment();
         Members members = Members.of(present.system);
         boolean votes = members.isCore() && present.admitted && members.isServing() && !members.isIsolated();
-        boolean now =
-                !present.ended && (votes || Home.get(present.system).address().isPresent());
+        boolean now = !present.ended
+                && !members.isCutOffRegion()
+                && (votes || Home.get(present.system).address().isPresent());
         if (!now) {
             attempt++;
             covered = NEVER;
+            if (present.startsAlone && members.isCutOffRegion()) {
+                fillAlone(present, attempt);
+            }
         } else if (!connected) {
             client.repeat(); // its pauses have grown while nobody replied
             confirm(present, ++attempt, absences.get());
         }
         connected = now;
+    }
+
+    private void fillAlone(Attachment present, int ofAttempt) {
+        if (attempt != ofAttempt || present.ended || present.first.isDone()) {
+            return;
+        }
+        if (position().history().exists() && !client.isBehind()) {
+            present.first.complete(null);
+        } else {
+            client.sync();
+            mailbox.scheduler().schedule(() -> fillAlone(present, ofAttempt), FILL_INTERVAL);
+        }
     }
 
     private void confirm(Attachment present, int ofAttempt, int ofAbsences) {
@@ -512,6 +563,11 @@ public final class ClusterLog implements Extension {
             return others.isEmpty()
                     ? Optional.empty()
                     : Optional.of(others.get(ThreadLocalRandom.current().nextInt(others.size())));
+        }
+
+        @Override
+        public long roundTripMillis() {
+            return roundTrips().longest().toMillis();
         }
 
         @Override

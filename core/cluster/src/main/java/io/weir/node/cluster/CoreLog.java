@@ -42,6 +42,10 @@ public final class CoreLog implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(CoreLog.class);
     private static final long LOOK_UP_MILLIS = 1_000;
     private static final long FIX_AGAIN_MILLIS = 20;
+
+    /** Round trips are measured between members, and the first election comes before there are any. */
+    private static final long UNMEASURED_TRIP_MILLIS = 250;
+
     private static final ExtensionId<CoreLog> ID = new ExtensionId<>() {
         @Override
         public CoreLog createExtension(ActorSystem<?> system) {
@@ -57,6 +61,8 @@ public final class CoreLog implements Extension {
     private final List<Consumer<LogStatus>> listeners = new CopyOnWriteArrayList<>();
     private volatile Optional<LogStatus> status = Optional.empty();
     private volatile Optional<TableFiles> tables = Optional.empty();
+    private volatile Optional<VoterRegions> regions = Optional.empty();
+    private volatile boolean alone;
     private volatile boolean knowsCluster;
     private volatile boolean listens;
     private volatile Peer.Candidacy candidacy = Peer.Candidacy.ANY_SEAT;
@@ -81,6 +87,10 @@ public final class CoreLog implements Extension {
         ClusterLog log = ClusterLog.get(system);
         FileDisk disk = new FileDisk(dataDir, ClusterLog.tableMemory(system));
         tables = Optional.of(disk.tables());
+        if (!Members.configuredRegion(Members.of(system).self()).isEmpty()) {
+            regions = Optional.of(new VoterRegions(system));
+            log.whenCaughtUp().thenRun(() -> tell(LogServer::changed));
+        }
         loop.execute(() -> {
             try {
                 LogServer opened = new LogServer(
@@ -211,6 +221,26 @@ public final class CoreLog implements Extension {
         tell(own -> own.formAlone(System.currentTimeMillis()));
     }
 
+    /** See {@link LogServer#serveStored}. This node is no member for the other voters from then on. Completes with whether it has succeeded. */
+    public CompletionStage<Boolean> startAlone() {
+        return server.thenApplyAsync(
+                own -> {
+                    alone = own.serveStored();
+                    if (alone) {
+                        ClusterLog.get(system).startAlone();
+                    }
+                    return alone;
+                },
+                loop::execute);
+    }
+
+    /** Of a member or a voter, also an absent one. Empty if it has none, and unless regions are in effect. Core nodes only. */
+    public String regionOf(String name) {
+        return regions.filter(known -> Members.of(system).hasRegions())
+                .map(known -> known.of(name))
+                .orElse("");
+    }
+
     /** Sets whether and in whose place this node asks to become a voter. By default it does. */
     public void setCandidacy(Peer.Candidacy next) {
         candidacy = next;
@@ -273,6 +303,24 @@ public final class CoreLog implements Extension {
         }
 
         @Override
+        public String regionOf(String node) {
+            return CoreLog.this.regionOf(node);
+        }
+
+        @Override
+        public long roundTripMillis() {
+            RoundTrips trips = RoundTrips.get(system);
+            return regions.isPresent() && trips.byRegion().isEmpty()
+                    ? UNMEASURED_TRIP_MILLIS
+                    : trips.longest().toMillis();
+        }
+
+        @Override
+        public boolean sheltersEdges() {
+            return log.sheltersEdges();
+        }
+
+        @Override
         public void distrust() {
             log.distrust();
         }
@@ -280,7 +328,7 @@ public final class CoreLog implements Extension {
         @Override
         public Peer.Presence presence() {
             Members members = Members.of(system);
-            boolean isMember = members.isCore() && members.isServing();
+            boolean isMember = members.isCore() && members.isServing() && !alone;
             return new Peer.Presence(
                     members.self().uniqueAddress().longUid(),
                     isMember,
@@ -330,12 +378,14 @@ public final class CoreLog implements Extension {
                 leadership = now;
                 log.client.repeat();
             }
-            if (!next.hasLeader() && knowsCluster) {
+            if (!next.hasLeader() && knowsCluster && !alone) {
                 log.client.sync(); // another node may hear the leader
             }
             if (next.votes() && (next.hasLeader() || !next.failure().isEmpty())) {
                 log.admitted();
             }
+            regions.ifPresent(
+                    known -> known.record(next, () -> loop.schedule(() -> tell(LogServer::changed), LOOK_UP_MILLIS)));
             listeners.forEach(listener -> listener.accept(next));
         }
     }

@@ -142,7 +142,7 @@ public final class CutOffNodes implements Extension {
         return new HostPort(address.host().get(), (Integer) address.port().get());
     }
 
-    /** The sorted node names. Takes up to a second if a node is unreachable. */
+    /** The sorted node names. Takes up to a second if a node is unreachable. Between regions, a closed port proves nothing. */
     public CompletionStage<List<String>> names() {
         noteRemovedEdges();
         if (known.isEmpty()) {
@@ -162,7 +162,7 @@ public final class CutOffNodes implements Extension {
                 id,
                 isExpired(id) || present.contains(node.name) || present.contains(node.address)
                         ? CompletableFuture.completedFuture(true)
-                        : probe(node.address)));
+                        : members.hasRegions() ? CompletableFuture.completedFuture(false) : probe(node.address)));
         return CompletableFuture.allOf(over.values().toArray(CompletableFuture[]::new))
                 .thenApply(done -> left(over));
     }

@@ -5,8 +5,10 @@ import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.protocol.cluster.EdgeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -164,7 +166,7 @@ public final class EdgeLink {
                     if (reply instanceof ActorIdentity identity
                             && identity.getActorRef().isPresent()) {
                         SystemActors.on(system, node, EdgeRoster.WIRE)
-                                .tell(new EdgeMessage.Find(self.address().toString()));
+                                .tell(new EdgeMessage.Find(self.address().toString(), List.copyOf(self.getRoles())));
                     } else {
                         String reason = "it is starting, or is an edge node";
                         actor.tell(() ->
@@ -242,7 +244,7 @@ public final class EdgeLink {
         }
 
         @Override
-        public void publish(List<EdgeMessage.Node> nodes, @Nullable String leader) {
+        public void publish(List<EdgeMessage.Node> nodes, @Nullable String leader, boolean cutOff) {
             List<Member> all = new ArrayList<>(List.of(self));
             Set<Member> unreachable = new HashSet<>();
             for (EdgeMessage.Node node : nodes) {
@@ -254,9 +256,36 @@ public final class EdgeLink {
                     }
                 }
             }
-            Members.setHomeView(
-                    system,
-                    new Members(self, all, unreachable, leader == null ? null : AddressFromURIString.parse(leader)));
+            Members view =
+                    new Members(self, all, unreachable, leader == null ? null : AddressFromURIString.parse(leader));
+            Members.setHomeView(system, cutOff ? view.withoutMajority() : view);
+        }
+
+        @Override
+        public List<String> nearCores() {
+            Members members = Members.of(system);
+            return !members.hasRegions() || members.isCore()
+                    ? List.of()
+                    : members.near().active().stream()
+                            .filter(Members::isCore)
+                            .map(core -> core.address().toString())
+                            .toList();
+        }
+
+        /** Of a home in another region, only the round trip to this one applies. */
+        @Override
+        public void setRoundTrips(String core, Map<String, Duration> fromHome) {
+            Members members = Members.of(system);
+            RoundTrips trips = RoundTrips.get(system);
+            if (!members.hasRegions() || nearCores().contains(core)) {
+                trips.set(fromHome);
+            } else if (fromHome.containsKey(members.region()) && !members.isCore()) {
+                Map<String, Duration> known = new HashMap<>(trips.byRegion());
+                members.cores().stream()
+                        .filter(member -> member.address().toString().equals(core))
+                        .forEach(member -> known.put(members.region(member), fromHome.get(members.region())));
+                trips.set(known);
+            }
         }
 
         @Override

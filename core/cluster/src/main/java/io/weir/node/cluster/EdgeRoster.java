@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -79,12 +80,12 @@ public final class EdgeRoster implements Extension {
         ReplicaServer.start(system);
         SystemActors.receive(system, WIRE, actor::tell, roster::onMessage);
         roster.replica.subscribe(KEY, all -> actor.tell(roster::reload));
-        Members.onChange(
-                system,
-                () -> actor.tell(() -> {
-                    roster.state.setCores(roster.cores(), System.nanoTime());
-                    roster.load();
-                }));
+        Runnable update = () -> actor.tell(() -> {
+            roster.state.setCores(roster.cores(), System.nanoTime());
+            roster.load();
+        });
+        Members.onChange(system, update);
+        ClusterLog.get(system).whenCaughtUp().thenRun(update);
     }
 
     /** Gossip brings the entries seconds after the join, and never shows that there are none. */
@@ -177,7 +178,10 @@ public final class EdgeRoster implements Extension {
                         .findFirst()
                         .orElse(null),
                 members.seesMajority(),
-                obstacle);
+                obstacle,
+                ClusterLog.get(system).sheltersEdges()
+                        ? Optional.of(Members.REGION_ROLE + members.region())
+                        : Optional.empty());
     }
 
     /** Reads in one place, because a notification may be older than the result of a write. */
@@ -263,7 +267,11 @@ public final class EdgeRoster implements Extension {
 
         @Override
         public void probe(EdgeMessage.Node edge, Consumer<Boolean> ended) {
-            CutOffNodes.probe(member(edge)).thenAccept(closed -> actor.tell(() -> ended.accept(closed)));
+            // A refusal from another region may come from any firewall on the way.
+            CompletionStage<Boolean> result = Members.of(system).isNear(member(edge))
+                    ? CutOffNodes.probe(member(edge))
+                    : CompletableFuture.completedFuture(false);
+            result.thenAccept(closed -> actor.tell(() -> ended.accept(closed)));
         }
 
         @Override
@@ -289,6 +297,11 @@ public final class EdgeRoster implements Extension {
         @Override
         public long revision() {
             return revision.getAsLong();
+        }
+
+        @Override
+        public Map<String, Duration> roundTrips() {
+            return RoundTrips.get(system).byRegion();
         }
 
         @Override

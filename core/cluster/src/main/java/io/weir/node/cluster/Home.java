@@ -42,7 +42,7 @@ public final class Home implements Extension {
         return system.registerExtension(ID);
     }
 
-    /** Empty while no core node with a majority replies. */
+    /** Empty while no core node replies that has a majority, or is in this node's region. */
     public Optional<Address> address() {
         return address;
     }

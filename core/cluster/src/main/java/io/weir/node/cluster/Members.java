@@ -361,6 +361,25 @@ public final class Members {
         return region(member).equals(region);
     }
 
+    /** Whether this node is isolated, and goes on with the others of its region. */
+    public boolean isCutOffRegion() {
+        return hasRegions() && isIsolated();
+    }
+
+    /** For an edge node whose home has no majority. The other voters may not be among the members. */
+    Members withoutMajority() {
+        return new Members(self, members, unreachable, leader, ended, List.of(0L), knowsEdges);
+    }
+
+    /** A node without a majority gets no news about the edge nodes of the regions that it cannot reach. */
+    private Members withSilentRegions() {
+        Set<String> heard =
+                cores.stream().filter(this::isReachable).map(this::region).collect(Collectors.toSet());
+        Set<Member> silent =
+                Set.copyOf(where(member -> !isReachable(member) || !isNear(member) && !heard.contains(region(member))));
+        return new Members(self, members, silent, leader, ended, voters, knowsEdges);
+    }
+
     /** The members of this node's region, or all without regions. Do not ask the result about majorities or releases. */
     public Members near() {
         return hasRegions()
@@ -464,7 +483,7 @@ public final class Members {
         private @Nullable Members announced;
         private Cancellable nextCheck = Cancellable.alreadyCancelled();
 
-        private record Built(CurrentClusterState state, Extra extension, Members view) {}
+        private record Built(CurrentClusterState state, Extra extension, List<Long> voters, Members view) {}
 
         Watch(ActorSystem<?> system) {
             this.system = system;
@@ -483,17 +502,17 @@ public final class Members {
             List<Long> voting = voters;
             if (last == null
                     || last.view.ended != gone
-                    || last.view.voters != voting
+                    || last.voters != voting
                     || last.extension != more
                     || last.state.members() != state.members()
                     || last.state.unreachable() != state.unreachable()
                     || last.state.leader() != state.leader()) {
                 Members view = build(state, more);
                 boolean knowsEdges = more.roster() != null || more.homeView() != null;
-                last = new Built(
-                        state,
-                        more,
-                        new Members(view.self, view.members, view.unreachable, view.leader, gone, voting, knowsEdges));
+                List<Long> known = voting.isEmpty() ? view.voters : voting;
+                Members whole =
+                        new Members(view.self, view.members, view.unreachable, view.leader, gone, known, knowsEdges);
+                last = new Built(state, more, voting, whole.isCutOffRegion() ? whole.withSilentRegions() : whole);
                 built = last;
             }
             return last.view;

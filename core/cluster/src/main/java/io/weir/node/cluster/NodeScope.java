@@ -41,6 +41,7 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     private final List<Runnable> closers = new CopyOnWriteArrayList<>();
     private volatile @Nullable ActorSystem<?> current;
     private volatile boolean rejoining;
+    private volatile boolean rejoined;
     private volatile boolean hasOneSystem;
 
     public interface Factory<T, E extends Exception> {
@@ -106,8 +107,14 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
                         () -> isObsolete(system) ? CompletableFuture.completedFuture(Done.getInstance()) : task.get()));
     }
 
+    /** Whether the node has had an earlier actor system. */
+    public boolean hasRejoined() {
+        return rejoined;
+    }
+
     /** The node uses this actor system from now on. */
     public synchronized void begin(ActorSystem<?> system) {
+        rejoined = current != null;
         current = system;
         rejoining = false;
         listeners.forEach(listener -> listener.accept(system));

@@ -44,6 +44,7 @@ public final class Seating {
 
     private Map<String, State> voters = Map.of();
     private Set<String> cores = Set.of();
+    private Map<String, String> regions = Map.of();
 
     public record Node(String name, String zone, long incarnation) {}
 
@@ -101,6 +102,14 @@ public final class Seating {
         granted.entrySet().removeIf(one -> isOver(one.getKey(), one.getValue(), now));
     }
 
+    /** @param byName of all voters, members and applicants; empty unless regions are in effect */
+    public void locate(Map<String, String> byName) {
+        Map<String, String> next = new HashMap<>(byName.isEmpty() ? Map.of() : regions);
+        next.keySet().retainAll(granted.keySet());
+        next.putAll(byName);
+        regions = next;
+    }
+
     private static Map<String, String> zonesOf(Stream<Node> nodes) {
         return nodes.collect(Collectors.toMap(Node::name, Node::zone, (one, other) -> one));
     }
@@ -129,6 +138,7 @@ public final class Seating {
         candidates.removeIf(one -> seatOf(one.name()).isPresent() || declinedAt.containsKey(one.name()));
 
         Set<String> returning = asking.stream().map(Candidate::name).collect(Collectors.toSet());
+        Map<String, String> known = regions;
         return new CorePlan(
                 wanted,
                 voters.keySet().stream()
@@ -139,7 +149,8 @@ public final class Seating {
                 granted.values().stream()
                         .map(one -> one.appointment().succeeds())
                         .collect(Collectors.toSet()),
-                candidates);
+                candidates,
+                name -> known.getOrDefault(name, ""));
     }
 
     private State stateOf(String voter, long now) {

@@ -1,5 +1,8 @@
 package io.weir.node.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
 import io.weir.node.state.NodeCalls;
@@ -44,7 +47,14 @@ public final class Voters implements Extension {
      *
      * @param present by the name of each voter
      */
-    record View(boolean leads, Map<String, Boolean> present, String problem) {}
+    record View(
+            boolean leads,
+            Map<String, Boolean> present,
+            String problem,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+                    Map<String, String> regions) {
+        static final View NONE = new View(false, Map.of(), "", Map.of());
+    }
 
     private Voters(ActorSystem<?> system) {
         this.system = system;
@@ -67,18 +77,20 @@ public final class Voters implements Extension {
     }
 
     static List<ClusterReport.Voter> merge(Map<String, View> views) {
-        Map<String, Boolean> present = views.values().stream()
+        View best = views.values().stream()
                 .max(Comparator.comparing(View::leads)
                         .thenComparing(view -> view.present().size()))
-                .map(View::present)
-                .orElse(Map.of());
-        View silent = new View(false, Map.of(), "");
-        return new TreeMap<>(present)
+                .orElse(View.NONE);
+        return new TreeMap<>(best.present())
                 .entrySet().stream()
                         .map(voter -> {
-                            View own = views.getOrDefault(voter.getKey(), silent);
+                            View own = views.getOrDefault(voter.getKey(), View.NONE);
                             return new ClusterReport.Voter(
-                                    voter.getKey(), voter.getValue(), own.leads(), own.problem());
+                                    voter.getKey(),
+                                    voter.getValue(),
+                                    own.leads(),
+                                    own.problem(),
+                                    best.regions().getOrDefault(voter.getKey(), ""));
                         })
                         .toList();
     }
@@ -86,8 +98,17 @@ public final class Voters implements Extension {
     private View view() {
         Optional<LogStatus> status =
                 Members.of(system).isCore() ? CoreLog.get(system).status() : Optional.empty();
-        return status.map(log -> new View(log.self().role() == Peer.Role.LEADER, present(log), problem(log)))
-                .orElseGet(() -> new View(false, Map.of(), ""));
+        return status.map(log ->
+                        new View(log.self().role() == Peer.Role.LEADER, present(log), problem(log), regions(log)))
+                .orElse(View.NONE);
+    }
+
+    private Map<String, String> regions(LogStatus log) {
+        Map<String, String> regions = new TreeMap<>();
+        log.voters()
+                .forEach(voter -> regions.put(voter.name(), CoreLog.get(system).regionOf(voter.name())));
+        regions.values().removeIf(String::isEmpty);
+        return regions;
     }
 
     private Map<String, Boolean> present(LogStatus log) {

@@ -23,6 +23,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.DeadlineFailureDetector;
 import org.apache.pekko.remote.FailureDetector;
 import org.apache.pekko.remote.FailureDetectorWithAddress;
 import org.apache.pekko.remote.PhiAccrualFailureDetector;
@@ -78,9 +79,9 @@ final class EndedProcesses {
         system.getWhenTerminated().thenRun(own::stop);
     }
 
-    /** Core nodes watch all others, and edge nodes the core nodes. */
+    /** Core nodes watch all others, and edge nodes the core nodes. Not across regions, where a refusal may come from any firewall on the way. */
     private synchronized void follow() {
-        Members members = Members.of(system);
+        Members members = Members.of(system).near();
         List<Member> wanted = stopped ? List.of() : members.isCore() ? members.others() : members.cores();
         Map.copyOf(watched).forEach((member, watch) -> {
             if (!wanted.contains(member)) {
@@ -186,7 +187,7 @@ final class EndedProcesses {
         /** As {@code unreachable-nodes-reaper-interval}, at which Pekko asks. */
         private static final Duration CHECKS = Duration.ofMillis(500);
 
-        private final PhiAccrualFailureDetector heartbeats;
+        private final FailureDetector heartbeats;
         private final Silence silence = new Silence(CHECKS, System.nanoTime());
         private final Duration bound;
         private volatile boolean ended;
@@ -194,7 +195,9 @@ final class EndedProcesses {
 
         /** Pekko calls it. */
         public Detector(Config settings, EventStream events) {
-            heartbeats = new PhiAccrualFailureDetector(settings, events);
+            heartbeats = settings.getBoolean("weir.fixed-deadline")
+                    ? new DeadlineFailureDetector(settings, events)
+                    : new PhiAccrualFailureDetector(settings, events);
             bound = settings.getDuration("heartbeat-interval")
                     .plus(settings.getDuration("acceptable-heartbeat-pause"))
                     .plus(CHECKS);
@@ -228,7 +231,9 @@ final class EndedProcesses {
 
         @Override
         public void setAddress(String address) {
-            heartbeats.setAddress(address);
+            if (heartbeats instanceof FailureDetectorWithAddress named) {
+                named.setAddress(address);
+            }
         }
     }
 }

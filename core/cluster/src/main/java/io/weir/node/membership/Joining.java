@@ -5,6 +5,7 @@ import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Role;
 import io.weir.config.model.HostPort;
 import io.weir.node.cluster.AbsentNodes;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.CutOffNodes;
@@ -143,7 +144,7 @@ final class Joining {
     }
 
     private Applicant applicant(Standing standing) {
-        return new Applicant(settings.name(), settings.zone(), standing);
+        return new Applicant(settings.name(), settings.region(), settings.zone(), standing);
     }
 
     /** Behind a discovery service, the lowest address founds the cluster if nobody has reported one in time. */
@@ -174,7 +175,11 @@ final class Joining {
     /** See {@link Membership#join(NodeSettings, boolean, Consumer)}. {@code onReplaced} runs if the cluster needs no further core node. */
     void join(boolean forced, Consumer<String> waiting, Runnable onReplaced) {
         contacts.begin();
+        keeper.resignBy(onReplaced);
         if (!Members.of(system).isCore()) {
+            if (mayStartAlone()) {
+                ClusterLog.get(system).startAlone();
+            }
             EdgeLink.join(system, () -> contacts.seeds().thenApply(this::withReferred));
             return;
         }
@@ -187,6 +192,10 @@ final class Joining {
         }
     }
 
+    private boolean mayStartAlone() {
+        return !settings.region().isEmpty() && settings.isolated() != NodeSettings.IsolationMode.STOP;
+    }
+
     private List<Address> withReferred(List<Address> seeds) {
         return Stream.concat(contacts.referred().stream(), seeds.stream())
                 .distinct()
@@ -194,7 +203,8 @@ final class Joining {
     }
 
     private void followLog(boolean forced, Consumer<String> waiting) {
-        log.onChange(new LogJoin(system, settings.cluster(), forced, waiting)::onStatus);
+        Consumer<LogStatus> join = new LogJoin(system, settings.cluster(), forced, waiting)::onStatus;
+        log.onChange(mayStartAlone() && !forced ? new LoneStart(system, join)::onStatus : join);
         AtomicBoolean voted = new AtomicBoolean();
         log.onChange(status -> {
             if (status.votes() && !voted.getAndSet(true)) {
@@ -207,7 +217,11 @@ final class Joining {
     private void applyAgainIfRemoved(Runnable onReplaced) {
         AtomicBoolean asked = new AtomicBoolean(log.candidacy().stands());
         log.onChange(status -> {
-            if (status.hasLog() && status.self().stored() == 0 && !status.votes() && !asked.getAndSet(true)) {
+            if (status.hasLog()
+                    && status.self().stored() == 0
+                    && !status.votes()
+                    && status.self().phase() == Peer.Phase.RUNNING
+                    && !asked.getAndSet(true)) {
                 contacts.askForRole(applicant(Standing.RETURNING)).thenAccept(role -> {
                     if (role.core()) {
                         log.setCandidacy(new Peer.Candidacy(true, role.succeeds()));

@@ -93,7 +93,7 @@ final class LogJoin {
     private void search(LogStatus status) {
         long waited = System.nanoTime() - begunNanos;
         Optional<Peer> member = memberToJoin(status);
-        boolean led = status.hasLeader() || status.fellows().stream().anyMatch(peer -> peer.role() != Peer.Role.APART);
+        boolean led = isLed(status);
         if (forced && led && !status.fellows().isEmpty()) {
             forced = false;
             LOG.warn("--form-cluster is ignored, because a majority of the voters runs");
@@ -124,6 +124,11 @@ final class LogJoin {
             boolean lasts = waited > settings.formAfter().toNanos();
             report(awaited(status, lasts), lasts);
         }
+    }
+
+    /** Whether this node hears a leader, or a node that does. */
+    static boolean isLed(LogStatus status) {
+        return status.hasLeader() || status.fellows().stream().anyMatch(peer -> peer.role() != Peer.Role.APART);
     }
 
     /** A member without a majority is only joined by voters that make one together with it. */

@@ -103,6 +103,7 @@ public final class PauseDetector {
             cluster.wasAway();
         }
         wokeNanos = begun ? wokeNanos : nowNanos;
+        wasCutOff |= !begun && rejectsWhenIsolated && !cluster.areEntriesSynced(); // a region can start alone
         begun = true;
         lastNanos = nowNanos;
         lastMillis = nowMillis;

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -45,6 +46,9 @@ final class RoleKeeper {
     /** Longer than the time between two questions of a node. */
     private static final long QUESTION_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** All voters have the same view by then, so only one of them resigns. */
+    private static final long SURPLUS_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final ActorSystem<?> system;
     private final RoleWire wire;
     private final ActorRef<Runnable> actor;
@@ -59,6 +63,8 @@ final class RoleKeeper {
     private BiFunction<String, String, CompletionStage<Boolean>> promotion =
             (name, succeeds) -> CompletableFuture.completedFuture(false);
 
+    private Runnable resign = () -> {};
+    private OptionalLong surplusSince = OptionalLong.empty();
     private boolean stopping;
 
     private record Asked(Question question, long atNanos) {}
@@ -89,6 +95,11 @@ final class RoleKeeper {
     /** Any thread. Sets the call that promotes a member, with the name of the voter that it succeeds. */
     void promoteBy(BiFunction<String, String, CompletionStage<Boolean>> call) {
         actor.tell(() -> promotion = call);
+    }
+
+    /** Any thread. Sets what starts this node again as an edge node. */
+    void resignBy(Runnable restart) {
+        actor.tell(() -> resign = restart);
     }
 
     /** Any thread. Completes when no other node is about to take over from this one. Call after the stop has been announced. */
@@ -138,7 +149,11 @@ final class RoleKeeper {
         open.values().removeIf(asked -> now - asked.atNanos() > QUESTION_NANOS);
         if (!members.isUp() || members.isIsolated()) {
             seating.forget();
+            surplusSince = OptionalLong.empty();
             relieve();
+            if (ClusterLog.get(system).sheltersEdges()) {
+                admitEdges(members.region());
+            }
             return;
         }
         Map<String, Verdict> verdicts = members.isCore() ? decide(members, due) : Map.of();
@@ -155,6 +170,42 @@ final class RoleKeeper {
                 wire.reply(node, new Reply(wire.self(), true, founded, cores, verdicts.get(node)));
             }
         });
+    }
+
+    /** In a region that is cut off, a node that starts is an edge node. A voter that has lost its disk waits for the majority. */
+    private void admitEdges(String region) {
+        List<String> voters = voterNames();
+        Map.copyOf(open).forEach((node, asked) -> {
+            RoleWire.Applicant one = asked.question().applicant();
+            if (one != null && one.region().equals(region) && !voters.contains(one.name())) {
+                open.remove(node);
+                wire.reply(node, new Reply(wire.self(), false, true, List.of(wire.self()), Verdict.EDGE));
+            }
+        });
+    }
+
+    private List<String> voterNames() {
+        return status().stream()
+                .flatMap(log -> log.voters().stream())
+                .map(LogStatus.Voting::name)
+                .toList();
+    }
+
+    private void resignIfSurplus(Members members, CorePlan plan) {
+        boolean surplus = !stopping
+                && members.hasRegions()
+                && plan.surplus(name -> members.cores().stream()
+                                .anyMatch(core -> Members.name(core).equals(name) && core.hasRole(Members.AUTO_ROLE)))
+                        .equals(Optional.of(Members.name(members.self())));
+        long now = System.nanoTime();
+        surplusSince = surplus ? OptionalLong.of(surplusSince.orElse(now)) : OptionalLong.empty();
+        if (surplus && now - surplusSince.getAsLong() > SURPLUS_NANOS) {
+            stopping = true;
+            CoreLog.get(system).setCandidacy(Peer.Candidacy.RESIGNS);
+            resign.run();
+        } else if (surplus) {
+            timer.wake();
+        }
     }
 
     private void relieve() {
@@ -181,6 +232,7 @@ final class RoleKeeper {
         if (due && !plan.handsOver()) {
             relieve();
         }
+        resignIfSurplus(members, plan);
         boolean decides = decides(members);
         if (stopping && !relieved.isDone() || decides && plan.mayChange()) {
             timer.wake();
@@ -236,7 +288,18 @@ final class RoleKeeper {
                 nodes(members.edges().stream()
                         .filter(edge -> edge.hasRole(Members.AUTO_ROLE) && members.isReachable(edge))),
                 System.nanoTime());
+        seating.locate(members.hasRegions() ? regions(members) : Map.of());
         return seating.plan(asking, System.nanoTime());
+    }
+
+    private Map<String, String> regions(Members members) {
+        Map<String, String> regions = new HashMap<>();
+        members.all().forEach(member -> regions.put(Members.name(member), members.region(member)));
+        voterNames().forEach(name -> regions.put(name, CoreLog.get(system).regionOf(name)));
+        open.values().stream()
+                .flatMap(asked -> Stream.ofNullable(asked.question().applicant()))
+                .forEach(one -> regions.put(one.name(), one.region()));
+        return regions;
     }
 
     private static List<Seating.Node> nodes(Stream<Member> members) {

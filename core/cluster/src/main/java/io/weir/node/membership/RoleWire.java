@@ -1,5 +1,7 @@
 package io.weir.node.membership;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
@@ -40,7 +42,8 @@ final class RoleWire {
      */
     record Question(String from, String cluster, @Nullable Applicant applicant) {}
 
-    record Applicant(String name, String zone, CorePlan.Standing standing) {}
+    record Applicant(
+            String name, @JsonSetter(nulls = Nulls.AS_EMPTY) String region, String zone, CorePlan.Standing standing) {}
 
     /**
      * @param member whether the sender reaches a majority. If not, the cores are at most itself

@@ -203,6 +203,9 @@ final class Checks {
     }
 
     void moved(Machine.Run run, Position next) {
+        if (next.isProvisional()) {
+            return;
+        }
         Position before = run.position;
         boolean sameHistory = next.history().equals(before.history());
         expect(

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +81,49 @@ class LogStoriesTest {
             cores.get(2).start();
             assertThat(catchesUp(world, cores.get(0))).isTrue();
         });
+    }
+
+    @Test
+    void aVoterThatStartsAloneHasAllThatItStoredAndLaterDropsWhatWasNotFinal() {
+        story(3, world -> {
+            Machine alone = world.leader();
+            Machine other = world.followers().get(0);
+            IntStream.range(0, 12).forEach(i -> assertThat(writes(world, alone)).isTrue());
+            world.isolate(List.of(alone));
+            alone.run().client.write(Command.of(Checks.SET, Map.of("unfinished", "x")), Duration.ofSeconds(1));
+            world.run(LONG_MILLIS);
+            alone.crash();
+            alone.start();
+            world.run(LONG_MILLIS);
+            assertThat(alone.server().serveStored()).isTrue();
+            alone.run().client.distrust();
+            await(world, () -> !alone.run().client.isBehind());
+            world.checks.hasAll(alone.run());
+            assertThat(alone.run().copy).containsKey("unfinished");
+            assertThat(writes(world, other)).isTrue();
+            assertThat(writes(world, alone)).isFalse();
+
+            world.heal();
+            assertThat(alone.run().copy).doesNotContainKey("unfinished");
+        });
+    }
+
+    @Test
+    void fiveRegionsOfTenNodesGoOnWithoutTheirLeader() {
+        story(
+                5,
+                world -> {
+                    world.roundTripMillis = 250;
+                    world.loss = 0.01;
+                    for (int lost = 0; lost < 2; lost++) {
+                        world.leader().crash();
+                        assertThat(world.checks.writes(world.any(world.running()), 2 * WRITE_MILLIS))
+                                .isTrue();
+                    }
+                    world.machines.stream().filter(Machine::runs).forEach(machine -> assertThat(writes(world, machine))
+                            .isTrue());
+                },
+                45);
     }
 
     @Test

@@ -313,6 +313,11 @@ final class Machine {
         }
 
         @Override
+        public long roundTripMillis() {
+            return world.roundTripMillis;
+        }
+
+        @Override
         public boolean isCore() {
             return core;
         }

@@ -36,6 +36,10 @@ final class World {
     long now;
     double loss;
     double duplication;
+
+    /** If not 0, the machines are in five regions, whose round trips are between 20 ms and this, with up to a fifth as jitter. */
+    long roundTripMillis;
+
     /** The share of frames that are late by up to seconds. */
     double lateness;
     /** Sees each frame with its receiver, and returns whether it is dropped. */
@@ -165,14 +169,22 @@ final class World {
                     && random.nextDouble() >= loss) {
                 byte[] bytes = Frame.encode(frame);
                 for (int copies = random.nextDouble() < duplication ? 2 : 1; copies > 0; copies--) {
-                    after(1 + random.nextInt(random.nextDouble() < lateness ? 3_000 : 8), () -> {
-                        if (to.runs() && to.address.equals(address)) {
-                            to.run().receive(Frame.decode(bytes));
-                        }
-                    });
+                    after(
+                            distanceMillis(from, to) + 1 + random.nextInt(random.nextDouble() < lateness ? 3_000 : 8),
+                            () -> {
+                                if (to.runs() && to.address.equals(address)) {
+                                    to.run().receive(Frame.decode(bytes));
+                                }
+                            });
                 }
             }
         }
+    }
+
+    private long distanceMillis(Machine from, Machine to) {
+        int apart = roundTripMillis == 0 ? 0 : Math.abs(machines.indexOf(from) % 5 - machines.indexOf(to) % 5);
+        long oneWay = (20 + (roundTripMillis - 20) * (apart - 1) / 3) / 2;
+        return apart == 0 ? 0 : oneWay + random.nextLong(oneWay / 5);
     }
 
     void endFaults() {

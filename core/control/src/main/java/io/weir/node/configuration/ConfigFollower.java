@@ -3,6 +3,7 @@ package io.weir.node.configuration;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.configuration.RevisionStaging.StagedRevision;
 import io.weir.node.log.Change;
@@ -47,6 +48,7 @@ final class ConfigFollower {
     private static final Duration RETRY_INITIAL = Duration.ofMillis(300);
     private static final int MAX_REASON = 8_000;
 
+    private final ActorSystem<?> system;
     private final ClusterLog log;
     private final NodeCalls calls;
     private final RevisionStaging staging;
@@ -86,6 +88,7 @@ final class ConfigFollower {
             RevisionStaging staging,
             LiveConfigState liveState,
             ConfigMark stored) {
+        this.system = system;
         this.log = ClusterLog.get(system);
         this.calls = calls;
         this.staging = staging;
@@ -117,7 +120,7 @@ final class ConfigFollower {
     /** A proposer may have found that this node did not serve its calls yet. Until now the log may also replay old revisions. */
     private void catchUp() {
         log.catchUp(ClusterLog.TIMEOUT).whenComplete((done, failure) -> {
-            if (failure == null) {
+            if (failure == null || Members.of(system).isCutOffRegion()) {
                 following = true;
                 follow();
             } else {
@@ -213,7 +216,7 @@ final class ConfigFollower {
     /** For the history. The log has the revision in any case. */
     private void store(LoggedRevision live) {
         try {
-            if (!stored.same(live.mark())) {
+            if (!stored.same(live.mark()) && !log.isProvisional()) {
                 staging.store().adopt(live.mark(), live.text());
                 stored = live.mark();
             }

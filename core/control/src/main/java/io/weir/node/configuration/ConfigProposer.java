@@ -41,6 +41,9 @@ final class ConfigProposer {
     /** Time allowed to decide a change. The proposer gets a reply at most {@link #REPLY_GRACE} later. */
     private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(4);
 
+    /** Of one change, and of another one for which it may wait. */
+    private static final int ROUND_TRIPS = 16;
+
     private static final Duration TIMEOUT_PER_MEBIBYTE = Duration.ofSeconds(2);
     private static final Duration PATIENCE_PER_CERTIFICATE = Duration.ofMillis(2);
     private static final Duration PATIENCE_PER_OPERATION = Duration.ofMillis(20);
@@ -132,7 +135,8 @@ final class ConfigProposer {
             text = proposal.configuration().text();
             hash = Sha256.hex(text);
             // Nodes must parse, compile and store the configuration.
-            timeout = DECISION_TIMEOUT
+            timeout = log.roundTrips()
+                    .extend(DECISION_TIMEOUT, ROUND_TRIPS)
                     .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
                     .plus(PATIENCE_PER_OPERATION.multipliedBy(
                             describedRoutes(proposal.configuration().document())))

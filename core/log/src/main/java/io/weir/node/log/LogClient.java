@@ -85,6 +85,11 @@ public final class LogClient {
 
         boolean isCore();
 
+        /** To the farthest region; 0 without regions. */
+        default long roundTripMillis() {
+            return 0;
+        }
+
         /** See {@link LogServer#tables}. */
         Optional<Tables> tables();
 
@@ -148,6 +153,11 @@ public final class LogClient {
 
     public Position position() {
         return position;
+    }
+
+    /** See {@link LogServer#serveStored}. */
+    public boolean isProvisional() {
+        return position.isProvisional();
     }
 
     /** A followed table with all changes up to {@link #position}. Do not keep it. */
@@ -365,14 +375,15 @@ public final class LogClient {
             long id = ++lastId;
             questions.put(
                     id,
-                    new Question(
-                            () -> send.accept(id),
-                            loop.millis() + REPEAT_MILLIS,
-                            loop.millis() + timeout.toMillis(),
-                            reply));
+                    new Question(() -> send.accept(id), nextRepeatMillis(), loop.millis() + timeout.toMillis(), reply));
             send.accept(id);
             wake();
         });
+    }
+
+    /** One round trip to the leader, and up to two from there to a majority. */
+    private long nextRepeatMillis() {
+        return loop.millis() + REPEAT_MILLIS + 3 * host.roundTripMillis();
     }
 
     private void onReply(long id, Frame reply) {
@@ -396,7 +407,7 @@ public final class LogClient {
     }
 
     private void send(List<Proposal> proposals, Frame.Propose frame) {
-        batch = new Batch(proposals, frame, loop.millis() + REPEAT_MILLIS + frame.commands().length / BYTES_A_MILLI);
+        batch = new Batch(proposals, frame, nextRepeatMillis() + frame.commands().length / BYTES_A_MILLI);
         request(frame);
     }
 
@@ -434,7 +445,9 @@ public final class LogClient {
         if (wanted != Wanted.WHOLE_ONLY && tables.follow(position)) {
             tableVersion.incrementAndGet();
         }
-        boolean replaces = whole && wanted != Wanted.CHANGES && to.includes(position);
+        boolean replaces = whole
+                && wanted != Wanted.CHANGES
+                && (to.includes(position) || to.isProvisional() && wanted == Wanted.WHOLE_ONLY);
         if (!replaces && position.includes(to)
                 || position.history().replaces(to.history())
                 || !whole && wanted == Wanted.WHOLE_ONLY) {
@@ -541,7 +554,7 @@ public final class LogClient {
         sendBatch();
         if (wanted != Wanted.CHANGES
                 || waiters.stream()
-                        .anyMatch(waiter -> now - waiter.sinceMillis() >= PUSH_MILLIS
+                        .anyMatch(waiter -> now - waiter.sinceMillis() >= PUSH_MILLIS + 2 * host.roundTripMillis()
                                 || !position.history().exists())) {
             syncIfDue();
         }
@@ -576,7 +589,7 @@ public final class LogClient {
                 return question;
             }
             question.send().run();
-            return new Question(question.send(), loop.millis() + REPEAT_MILLIS, question.endMillis(), question.reply());
+            return new Question(question.send(), nextRepeatMillis(), question.endMillis(), question.reply());
         });
     }
 }

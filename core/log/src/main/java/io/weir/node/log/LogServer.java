@@ -72,6 +72,9 @@ public final class LogServer {
     private boolean hasLed;
 
     private volatile Optional<Tables> tables = Optional.empty();
+    /** See {@link #serveStored}. */
+    private @Nullable LogState provisional;
+
     private long fetchedMillis;
     private boolean lending;
     private long repairedMillis = Long.MIN_VALUE / 2;
@@ -105,6 +108,21 @@ public final class LogServer {
         /** Whether all members run this release or a later one. */
         default boolean isClusterUpdated() {
             return true;
+        }
+
+        /** Of a member or a voter; empty without regions. */
+        default String regionOf(String node) {
+            return "";
+        }
+
+        /** To the farthest region; 0 without regions. */
+        default long roundTripMillis() {
+            return 0;
+        }
+
+        /** Whether edge nodes get this node's state although it hears no leader. */
+        default boolean sheltersEdges() {
+            return false;
         }
 
         /** This voter gives up its state. What the node has taken from it may be wrong, and gets no changes until the repair has ended. */
@@ -160,6 +178,20 @@ public final class LogServer {
         stepping = false;
         leadersGroup = Group.NONE;
         changed();
+    }
+
+    /**
+     * For a voter that has started and hears no leader: until it does, clients without a copy get the result of all stored entries. The
+     * disk does not tell which of them are final, and leaving one out could undo a revocation.
+     *
+     * @return false unless this node votes, and its files are intact
+     */
+    public boolean serveStored() {
+        provisional = store.replayIntact().orElse(null);
+        if (provisional != null) {
+            tables = Optional.of(provisional.tables());
+        }
+        return provisional != null;
     }
 
     /** Asks core nodes that are not among the contacts who they are. */
@@ -449,6 +481,7 @@ public final class LogServer {
 
     private void forgetLog() {
         digests.forgetOwn();
+        provisional = null;
         delivered = Position.NONE; // the client needs the tables of the next voter, also if nothing changes
         stepping = false;
         leadersGroup = Group.NONE;
@@ -465,13 +498,20 @@ public final class LogServer {
         Consumer<Frame> reply = frame -> network.send(request.origin(), frame);
         Voter voter = store.voter().orElse(null);
         Frame.Call call = request.call();
-        if (call instanceof Frame.Sync sync && voter != null && voter.leader().isPresent()) {
-            voter.state()
-                    .since(sync.from(), request.origin().equals(network.self()) ? "" : network.self())
-                    .ifPresent(reply);
+        boolean own = request.origin().equals(network.self());
+        String source = own ? "" : network.self();
+        if (call instanceof Frame.Sync sync && provisional != null) {
+            if (!sync.from().history().exists()) {
+                reply.accept(provisional.provisional(source));
+            }
+        } else if (call instanceof Frame.Sync sync
+                && voter != null
+                && (voter.leader().isPresent() || !own && host.sheltersEdges())) {
+            voter.state().since(sync.from(), source).ifPresent(reply);
         } else if (call instanceof Frame.Select select
                 && select.atLeast() > 0
-                && tables.filter(own -> own.index() >= select.atLeast()).isPresent()) {
+                && provisional == null
+                && tables.filter(applied -> applied.index() >= select.atLeast()).isPresent()) {
             reply.accept(LogState.select(tables.orElseThrow(), select));
         } else if (voter != null && voter.leads()) {
             lead(voter, call, reply);
@@ -562,7 +602,8 @@ public final class LogServer {
                 store.id(),
                 group,
                 Stream.concat(Stream.of(new VoterPlan.Heard(self(), true, true)), others)
-                        .toList());
+                        .toList(),
+                host::regionOf);
     }
 
     /** The latest one that this node knows of. */
@@ -756,6 +797,7 @@ public final class LogServer {
         @Override
         public void applied(LogState state) {
             hasLed = hasLed || leads();
+            provisional = null;
             tables = Optional.of(state.tables());
             // Entries that become final together make one update, so the listeners run once.
             if (undelivered == null) {
@@ -783,6 +825,11 @@ public final class LogServer {
                 housekeeping.compares(store.id(), loop.millis());
                 digests.compute(store.id(), store.history(), request, state.fix());
             }
+        }
+
+        @Override
+        public long roundTripMillis() {
+            return host.roundTripMillis();
         }
 
         @Override

@@ -294,13 +294,22 @@ final class LogState {
                     missed.stream().flatMap(update -> update.rows().stream()).toList(),
                     null));
         }
-        return Optional.of(new Frame.Update(
+        return Optional.of(whole(position(), source));
+    }
+
+    /** This state, which may have entries that never become final. */
+    Frame.Update provisional(String source) {
+        return whole(Position.provisional(history), source);
+    }
+
+    private Frame.Update whole(Position at, String source) {
+        return new Frame.Update(
                 Frame.Update.WHOLE,
-                position(),
+                at,
                 entries.all().filter(Change::followed).toList(),
                 List.of(),
                 source.isEmpty()
                         ? null
-                        : new Frame.Whole(source, tables.save(name -> !name.startsWith(Change.UNFOLLOWED)))));
+                        : new Frame.Whole(source, tables.save(name -> !name.startsWith(Change.UNFOLLOWED))));
     }
 }

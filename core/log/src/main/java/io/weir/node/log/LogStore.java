@@ -2,6 +2,7 @@ package io.weir.node.log;
 
 import io.weir.node.support.DamagedException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -188,6 +189,17 @@ final class LogStore {
         History next = new History(history.cluster(), Math.max(history.epoch() + 1, nowMillis));
         VoterId fresh = new VoterId(randomId(), name);
         use(() -> LogFile.found(disk, next, fresh, own.replayAll().founding()));
+    }
+
+    /** The result of all entries, final or not. Empty unless this node votes, and its files are intact. */
+    Optional<LogState> replayIntact() {
+        try {
+            return Optional.ofNullable(file)
+                    .filter(own -> group().votes(id()) && own.stored() > 0 && damage().isEmpty())
+                    .map(LogFile::replayAll);
+        } catch (UncheckedIOException e) {
+            return Optional.empty(); // the table reports its damage
+        }
     }
 
     boolean awaitsAdmission(History leaders) {

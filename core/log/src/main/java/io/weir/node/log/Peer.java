@@ -38,6 +38,9 @@ public record Peer(
     public record Candidacy(boolean stands, String succeeds) {
         public static final Candidacy NONE = new Candidacy(false, "");
         public static final Candidacy ANY_SEAT = new Candidacy(true, "");
+
+        /** A voter that gives up its seat when it stops. No node has that name. */
+        public static final Candidacy RESIGNS = new Candidacy(false, "(resigns)");
     }
 
     /** The steps of an orderly stop. */

@@ -4,6 +4,15 @@ package io.weir.node.log;
 public record Position(History history, long index) {
     static final Position NONE = new Position(History.NONE, 0);
 
+    /** Of a copy with entries that may not be final. It precedes all others, so only a whole update can follow it, and none of its rows are stored. */
+    static Position provisional(History history) {
+        return new Position(history, 0);
+    }
+
+    boolean isProvisional() {
+        return history.exists() && index == 0;
+    }
+
     boolean includes(Position other) {
         return history.equals(other.history) && index >= other.index;
     }

@@ -55,6 +55,7 @@ final class Voter {
     private final LogFile file;
     private final Loop loop;
     private final Effects effects;
+    private final Random random;
     private final RaftNode node;
     private final RaftGuards guards;
     private final TableMerger merger;
@@ -87,6 +88,9 @@ final class Voter {
         /** The entry that was applied last asks the voters to compare their state. */
         void compare(LogState state, String request);
 
+        /** See {@link LogServer.Host#roundTripMillis}. */
+        long roundTripMillis();
+
         /** The leader or the group may have changed. */
         void changed();
 
@@ -98,6 +102,7 @@ final class Voter {
         this.file = file;
         this.loop = loop;
         this.effects = effects;
+        this.random = random;
         snapshotEvery = retention.snapshotEvery();
         tailBytes = retention.tailBytes();
         state = new LogState(file.identity().history(), file.tables(), tailBytes);
@@ -358,8 +363,14 @@ final class Voter {
                     && file.group().voters().equals(List.of(file.identity().self()));
             timerStarted = true;
             if (!closed) {
-                loop.schedule(timer(timers, unlessClosed(task)), atOnce ? 0 : unit.toMillis(delay));
+                loop.schedule(timer(timers, unlessClosed(task)), atOnce ? 0 : withRoundTrips(unit.toMillis(delay)));
             }
+        }
+
+        /** Extends the timer of an election: the votes need a round trip, and two candidates must come apart by more than one. */
+        private long withRoundTrips(long millis) {
+            long trip = millis >= ELECTION_MILLIS && millis < 2 * ELECTION_MILLIS ? effects.roundTripMillis() : 0;
+            return trip == 0 ? millis : millis + trip + random.nextLong(3 * trip);
         }
 
         @Override

@@ -3,13 +3,15 @@ package io.weir.node.log;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides the next change of the voters. Pure. A timeout alone never removes one: that takes a successor, an orderly stop or an operator.
  *
  * @param heard the last word of each node of this history, and of those that have none
+ * @param regions gives the region for the name of a node; an empty text if it has none
  */
-record VoterPlan(String self, Group group, List<Heard> heard) {
+record VoterPlan(String self, Group group, List<Heard> heard, UnaryOperator<String> regions) {
     enum Action {
         ADMIT,
         PROMOTE,
@@ -38,7 +40,7 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
         long alive = group.voters().stream().filter(this::isAlive).count();
         return staying.isEmpty()
                 || !group.isMajority(alive)
-                || !leads && (!group.votes(self) || group.isMajority(staying.size()));
+                || !leads && (!group.votes(self) || group.isMajority(staying.size()) && !resigns(self));
     }
 
     private Optional<Step> forStop() {
@@ -54,9 +56,30 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
         // Those that are away go first, or the others would need them for the next step. One that is leaving may be
         // gone already.
         return group.voters().stream()
-                .filter(voter -> !staying.contains(voter) && !group.isMajority(staying.size()))
-                .min(Comparator.comparing(this::isAlive).thenComparing(voter -> !is(voter, Peer.Phase.LEAVING)))
+                .filter(voter -> !staying.contains(voter))
+                .filter(voter -> !group.isMajority(staying.size()) || resigns(voter.id()))
+                .min(Comparator.comparing((VoterId voter) -> !isRelieved(voter, staying))
+                        .thenComparing(this::isAlive)
+                        .thenComparing(voter -> !is(voter, Peer.Phase.LEAVING)))
                 .map(voter -> new Step(Action.REMOVE, voter));
+    }
+
+    private boolean resigns(String id) {
+        return heard.stream()
+                .map(Heard::peer)
+                .anyMatch(peer ->
+                        peer.id().equals(id) && peer.presence().candidacy().equals(Peer.Candidacy.RESIGNS));
+    }
+
+    /** Whether its region keeps a voter, and its removal is enough for a majority. A region that is cut off then keeps its seat. */
+    private boolean isRelieved(VoterId voter, List<VoterId> staying) {
+        return !region(voter).isEmpty()
+                && staying.size() * 2 >= group.voters().size()
+                && staying.stream().map(this::region).anyMatch(region(voter)::equals);
+    }
+
+    private String region(VoterId node) {
+        return regions.apply(name(node));
     }
 
     /** A node that returns quickly with an empty disk may vote while its former self still counts as alive. */
@@ -92,7 +115,7 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
         return of(learner)
                 .flatMap(one -> predecessor(one.peer()))
                 .map(former -> new Step(Action.REMOVE, former))
-                .or(() -> stoppedInOrder().map(former -> new Step(Action.RETIRE, former)))
+                .or(() -> stoppedInOrder(region(learner)).map(former -> new Step(Action.RETIRE, former)))
                 .orElseGet(() -> new Step(Action.PROMOTE, learner));
     }
 
@@ -125,8 +148,9 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
                 .findFirst();
     }
 
-    private Optional<VoterId> stoppedInOrder() {
+    private Optional<VoterId> stoppedInOrder(String region) {
         return group.voters().stream()
+                .filter(voter -> region(voter).isEmpty() || region(voter).equals(region))
                 .filter(voter -> !voter.id().equals(self))
                 .filter(voter -> of(voter)
                         .filter(one -> one.peer().phase() == Peer.Phase.GONE)

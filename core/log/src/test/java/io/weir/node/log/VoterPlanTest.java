@@ -3,8 +3,10 @@ package io.weir.node.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,10 @@ class VoterPlanTest {
             a b:stopping c:leaving           | REMOVE c
             a:leaving b:behind c             | HAND_OVER c
             a:leaving b:stopping c:stopping  | none
+            a b c:gone:eu d:learner:eu       | RETIRE c
+            a b c:gone:eu d:learner:us       | PROMOTE d
+            a b:leaving:us c:away:eu d:us    | REMOVE b
+            a b c d:leaving:resigns          | REMOVE d
             """)
     void choosesTheNextStep(String nodes, String step) {
         assertThat(plan(nodes)
@@ -70,6 +76,7 @@ class VoterPlanTest {
             a:leaving b                      | false | false
             a:leaving b c:away               | false | false
             a:leaving:removed b              | false | true
+            a:leaving:resigns b c d          | false | false
             a:leaving b:stopping c:stopping  | true  | true
             a:leaving b c:away d:away        | false | true
             """)
@@ -81,10 +88,12 @@ class VoterPlanTest {
         List<VoterId> members = new ArrayList<>();
         List<VoterId> voters = new ArrayList<>();
         List<VoterPlan.Heard> heard = new ArrayList<>();
+        Map<String, String> regions = new HashMap<>();
         for (String node : nodes.split(" ", -1)) {
             String[] words = node.split(":", -1);
             Set<String> is = Set.of(words);
             VoterId id = new VoterId(words[0], words[0].substring(0, 1));
+            Stream.of("eu", "us", "ap").filter(is::contains).forEach(region -> regions.put(id.name(), region));
             if (!is.contains("new") && !is.contains("removed")) {
                 members.add(id);
                 if (!is.contains("learner")) {
@@ -101,11 +110,13 @@ class VoterPlanTest {
                     true,
                     true,
                     true,
-                    new Peer.Candidacy(!is.contains("undecided"), is.contains("for-c") ? "c" : ""));
+                    is.contains("resigns")
+                            ? Peer.Candidacy.RESIGNS
+                            : new Peer.Candidacy(!is.contains("undecided"), is.contains("for-c") ? "c" : ""));
             Peer peer =
                     new Peer(node, id.id(), id.name(), History.NONE, presence, phase, Peer.Role.FOLLOWER, stored, 0);
             heard.add(new VoterPlan.Heard(peer, !is.contains("away"), !is.contains("foreign")));
         }
-        return new VoterPlan("a", new Group(10, members, voters), heard);
+        return new VoterPlan("a", new Group(10, members, voters), heard, name -> regions.getOrDefault(name, ""));
     }
 }

@@ -5,6 +5,7 @@ import io.weir.protocol.cluster.EdgeMessage.Node;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without traffic it <em>rests</em>: it announces that in a heartbeat, and after the reply leaves out the next ones. Neither side
  * counts that time as silence.
+ *
+ * <p>With regions it prefers a home with a majority in its own region, then one in another, and then one in its own that is cut off.
  */
 public final class LinkState {
     public static final Duration HEARTBEAT = Duration.ofSeconds(1);
@@ -50,6 +53,9 @@ public final class LinkState {
         /** Sends {@link EdgeMessage.Find} to the known core nodes and the seeds. */
         void search();
 
+        /** The reachable core nodes of this node's region; none without regions. */
+        List<String> nearCores();
+
         /** Whether the process of this member is known to be gone. */
         boolean hasEnded(String core);
 
@@ -76,7 +82,9 @@ public final class LinkState {
         /** Fetches the entries that differ from those of the home. */
         void repairEntries();
 
-        void publish(List<Node> members, @Nullable String leader);
+        void publish(List<Node> members, @Nullable String leader, boolean cutOff);
+
+        void setRoundTrips(String home, Map<String, Duration> fromHome);
 
         /** No core node with a majority replies. */
         void isolated();
@@ -98,6 +106,7 @@ public final class LinkState {
     private @Nullable String chosen;
 
     private @Nullable String home;
+    private boolean homeCutOff;
     private boolean joined;
     private long chosenNanos;
     private long viewNanos;
@@ -127,7 +136,7 @@ public final class LinkState {
 
     /** Call once for each {@link #HEARTBEAT}. */
     public void tick(long now) {
-        if (!effects.isIdle() || chosen == null || !chosen.equals(home) || effects.hasEnded(chosen)) {
+        if (!effects.isIdle() || homeCutOff || chosen == null || !chosen.equals(home) || effects.hasEnded(chosen)) {
             busyNanos = now;
             restAnnounced = false;
             restLeft = 0;
@@ -141,6 +150,7 @@ public final class LinkState {
         if (leaving) {
             return;
         }
+        nearerHomes().forEach(core -> effects.send(core, new EdgeMessage.Find(self.address(), self.roles())));
         if (restLeft > 0) {
             restLeft--;
             rested = true;
@@ -155,7 +165,7 @@ public final class LinkState {
             version = 0;
             effects.isolated();
         }
-        if (needsHome(now)) {
+        if (needsHome(now) || homeCutOff) {
             if (searches < (joined ? EAGER_SEARCHES : FIRST_EAGER_SEARCHES) || searches % 5 == 0) {
                 effects.search();
             }
@@ -167,6 +177,18 @@ public final class LinkState {
     private boolean needsHome(long now) {
         long extra = joined ? patience.extraNanos(now) : FIRST_VIEW_NANOS;
         return chosen == null || now - chosenNanos > SEARCH_NANOS + (effects.hasEnded(chosen) ? 0 : extra);
+    }
+
+    private List<String> nearerHomes() {
+        List<String> near = effects.nearCores();
+        return home == null || near.contains(home) ? List.of() : near;
+    }
+
+    private boolean isBetter(EdgeMessage.Offer offer) {
+        return home != null
+                && home.equals(chosen)
+                && !offer.cutOff()
+                && (homeCutOff || nearerHomes().contains(offer.core()));
     }
 
     private void heartbeat() {
@@ -181,7 +203,7 @@ public final class LinkState {
             effects.left();
         } else if (leaving) {
             return;
-        } else if (message instanceof EdgeMessage.Offer offer && needsHome(now)) {
+        } else if (message instanceof EdgeMessage.Offer offer && (needsHome(now) || isBetter(offer))) {
             chosen = offer.core();
             restAnnounced = false;
             restLeft = 0;
@@ -225,11 +247,13 @@ public final class LinkState {
         boolean isNew = !sameHome || registration != view.registration();
         // A change also goes on without a node that is merely late.
         boolean wasAway = home == null
+                || homeCutOff
                 || stay != view.stay()
                 || wasSilent && (isNew || revision != view.revision())
                 || rested && view.revision() > effects.revision();
         rested = false;
         home = view.core();
+        homeCutOff = view.cutOff();
         registration = view.registration();
         revision = view.revision();
         stay = view.stay();
@@ -238,7 +262,7 @@ public final class LinkState {
         if (isNew) {
             effects.registered(view.core());
         }
-        if (wasAway) {
+        if (wasAway && !homeCutOff) {
             effects.reconnected();
         }
         boolean differs = view.entries() != effects.entriesDigest();
@@ -253,9 +277,10 @@ public final class LinkState {
         if (members != null) {
             joined = true;
             version = view.version();
-            effects.publish(members, view.leader());
+            effects.publish(members, view.leader(), homeCutOff);
         }
-        searches = 0;
+        effects.setRoundTrips(view.core(), view.roundTrips());
+        searches = homeCutOff ? searches : 0;
         logged.clear();
     }
 

@@ -58,9 +58,15 @@ public final class RosterState {
      *
      * @param voters the uids of those that are reachable and not down
      * @param obstacle why this node accepts no edge nodes, apart from a missing majority
+     * @param sheltered the role of the edge nodes that it accepts without a majority: those of its region
      */
     public record Cores(
-            List<Node> nodes, Set<Long> voters, @Nullable String leader, boolean majority, Optional<String> obstacle) {}
+            List<Node> nodes,
+            Set<Long> voters,
+            @Nullable String leader,
+            boolean majority,
+            Optional<String> obstacle,
+            Optional<String> sheltered) {}
 
     /** Callbacks run later, on the thread of the state. */
     public interface Effects {
@@ -90,6 +96,8 @@ public final class RosterState {
 
         /** Of all shared entries. */
         long entriesDigest();
+
+        Map<String, Duration> roundTrips();
     }
 
     /** One start of an edge node. */
@@ -116,6 +124,7 @@ public final class RosterState {
     private List<Node> nodes = List.of();
     private @Nullable String leader;
     private long version;
+    private boolean shelters;
     private boolean ticking;
     private boolean sending;
 
@@ -134,9 +143,12 @@ public final class RosterState {
 
     public void onMessage(EdgeMessage message, long now) {
         if (message instanceof EdgeMessage.Find find) {
-            effects.send(find.edge(), rejection().orElseGet(() -> new EdgeMessage.Offer(self)));
+            effects.send(
+                    find.edge(),
+                    rejection(Objects.requireNonNullElse(find.roles(), List.of()))
+                            .orElseGet(() -> new EdgeMessage.Offer(self, !cores.majority)));
         } else if (message instanceof EdgeMessage.Heartbeat heartbeat) {
-            rejection()
+            rejection(heartbeat.edge().roles())
                     .ifPresentOrElse(why -> effects.send(heartbeat.edge().address(), why), () -> heard(heartbeat, now));
         } else if (message instanceof EdgeMessage.Leave leave) {
             Node edge = leave.edge();
@@ -147,9 +159,12 @@ public final class RosterState {
         }
     }
 
-    private Optional<EdgeMessage> rejection() {
+    private Optional<EdgeMessage> rejection(List<String> roles) {
         return cores.obstacle
-                .or(() -> cores.majority ? Optional.empty() : Optional.of("it cannot reach a majority"))
+                .or(() -> cores.majority
+                                || cores.sheltered.filter(roles::contains).isPresent()
+                        ? Optional.empty()
+                        : Optional.of("it cannot reach a majority"))
                 .map(reason -> new EdgeMessage.Rejected(self, reason));
     }
 
@@ -262,14 +277,15 @@ public final class RosterState {
                 now.add(entry.edge);
             }
         });
-        if (now.equals(nodes) && Objects.equals(cores.leader, leader)) {
+        if (now.equals(nodes) && Objects.equals(cores.leader, leader) && shelters == cores.sheltered.isPresent()) {
             return;
         }
         nodes = now;
         leader = cores.leader;
+        shelters = cores.sheltered.isPresent();
         version = effects.random();
-        Optional<EdgeMessage> rejection = rejection();
         for (Entry entry : watched()) {
+            Optional<EdgeMessage> rejection = rejection(entry.edge.roles());
             if (entry.home != uid) {
                 effects.send(entry.edge.address(), new EdgeMessage.Orphaned(entry.registration));
             } else if (rejection.isPresent()) {
@@ -291,7 +307,9 @@ public final class RosterState {
                         withMembers ? nodes : null,
                         leader,
                         effects.revision(),
-                        effects.entriesDigest()));
+                        effects.entriesDigest(),
+                        shelters,
+                        effects.roundTrips()));
     }
 
     private List<Entry> watched() {

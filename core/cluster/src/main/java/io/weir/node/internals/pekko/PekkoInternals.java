@@ -18,6 +18,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.ReachabilityChanged;
+import org.apache.pekko.cluster.ClusterHeartbeatSender;
 import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -89,6 +90,8 @@ public final class PekkoInternals {
                 method(ActorSystemDependentAllocationStrategy.class, void.class, "start", ActorSystem.class),
                 method(ActorSelectionMessage.class, Object.class, "msg"),
                 constructor(SchedulerException.class, String.class),
+                method(ClusterHeartbeatSender.HeartbeatRsp.class, UniqueAddress.class, "from"),
+                method(ClusterHeartbeatSender.HeartbeatRsp.class, long.class, "creationTimeNanos"),
                 // OutboundStreams
                 method(RemoteActorRefProvider.class, RemoteTransport.class, "transport"),
                 method(ArteryTransport.class, Set.class, "remoteAddresses"),

@@ -2,11 +2,13 @@ package io.weir.node.internals.pekko;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.ActorSelectionMessage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterHeartbeatSender;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -57,6 +59,13 @@ public final class PrivateValues {
     /** The message, without the envelope that it has if it is sent to a path. */
     public static Object unwrap(Object message) {
         return message instanceof ActorSelectionMessage selection ? selection.msg() : message;
+    }
+
+    /** If the message replies to a heartbeat, passes on its sender, and the {@link System#nanoTime} at which the heartbeat was sent. */
+    public static void ifHeartbeatReply(Object message, ObjLongConsumer<UniqueAddress> receiver) {
+        if (message instanceof ClusterHeartbeatSender.HeartbeatRsp reply) {
+            receiver.accept(reply.from(), reply.creationTimeNanos());
+        }
     }
 
     /** What a closed scheduler throws. Pekko's repeating timers recognize its cause, and end quietly. */

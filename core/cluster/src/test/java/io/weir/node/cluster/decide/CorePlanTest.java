@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node is its name, whose digit is its zone, and its traits. Without a standing and without {@code new}, it is a voter. */
+/** A node is its name, whose digit is its zone and whose prefix is its region, and its traits. Without a standing and without {@code new}, it is a voter. */
 class CorePlanTest {
 
     @ParameterizedTest
@@ -45,6 +45,17 @@ class CorePlanTest {
                     1 | a:stopping x:recent                             | x for a
                     1 | a:stopping:succeeded x:new y:stable             | none
                     1 | a:stopping:succeeded x y:stable                 | none
+                    3 | eu-a us-a ap-a:gone eu-x:stable                 | none
+                    3 | eu-a us-a ap-a:gone eu-x:stable ap-x:stable     | ap-x for ap-a
+                    3 | eu-a us-a c:gone eu-x:stable ap-x:stable        | ap-x for c
+                    3 | eu-a eu-b eu-c eu-x:seed us-x:starting          | us-x
+                    3 | eu-a eu-b eu-c us-a us-x:stable                 | none
+                    3 | eu-a us-a ap-a sa-x:stable                      | sa-x
+                    3 | eu-a us-a ap-a:gone sa-x:stable                 | sa-x
+                    3 | eu-a us-a ap-a sa-a:gone sa-x:stable            | sa-x for sa-a
+                    3 | eu-a eu-b us-a us-x:stable                      | none
+                    5 | eu-a eu-b eu-c us-a ap-a us-x:stable            | us-x
+                    3 | eu-a us-a:stopping ap-a:away us-x:recent        | us-x for us-a
                     """)
     void appoints(int wanted, String nodes, String appointment) {
         assertThat(plan(wanted, nodes)
@@ -86,6 +97,26 @@ class CorePlanTest {
         assertThat(plan(3, nodes).mayChange()).isEqualTo(mayChange);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    a b c d                          | none
+                    eu-a eu-b eu-c eu-d              | none
+                    eu-a eu-b us-a                   | none
+                    eu-a us-a ap-a sa-a              | none
+                    eu-a eu-b us-a ap-a              | eu-b
+                    eu-a eu-fixed us-a ap-a          | eu-a
+                    eu-a eu-b eu-c us-a us-b         | eu-c
+                    eu-a eu-b us-a ap-a:away         | none
+                    eu-a eu-b eu-c us-a ap-a:new     | none
+                    """)
+    void theRegionWithTheMostVotersGivesUpASurplusSeat(String nodes, String resigns) {
+        assertThat(plan(3, nodes).surplus(name -> !name.endsWith("fixed")).orElse("none"))
+                .isEqualTo(resigns);
+    }
+
     private static CorePlan plan(int wanted, String nodes) {
         List<CorePlan.Voter> voters = new ArrayList<>();
         List<CorePlan.Newcomer> newcomers = new ArrayList<>();
@@ -108,7 +139,8 @@ class CorePlanTest {
                 succeeded.add(name);
             }
         }
-        return new CorePlan(wanted, voters, newcomers, succeeded, candidates);
+        return new CorePlan(
+                wanted, voters, newcomers, succeeded, candidates, name -> name.contains("-") ? name.split("-")[0] : "");
     }
 
     private static <E extends Enum<E>> Optional<E> trait(E[] all, List<String> words) {

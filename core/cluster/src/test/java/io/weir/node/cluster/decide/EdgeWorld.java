@@ -56,6 +56,9 @@ final class EdgeWorld {
     /** The share of the messages between edge and core nodes that is lost. */
     double loss;
 
+    /** The region whose messages to and from the others are lost. */
+    String severed = "";
+
     private final Mistake mistake;
     private final Map<String, Host> hosts = new HashMap<>();
     private final Scheduler scheduler = new Scheduler();
@@ -128,8 +131,13 @@ final class EdgeWorld {
             }
         }
 
+        /** Its region, if its address is such as {@code eu/core}. */
+        List<String> roles() {
+            return address.contains("/") ? List.of(address.split("/")[0]) : List.of();
+        }
+
         Node node(boolean reachable) {
-            return new Node(address, uid, List.of(), "Up", reachable);
+            return new Node(address, uid, roles(), "Up", reachable);
         }
 
         abstract void receive(EdgeMessage message);
@@ -137,7 +145,11 @@ final class EdgeWorld {
         public void send(String to, EdgeMessage message) {
             messages++;
             Host host = hosts.get(to);
-            if (host != null && !mute && !host.deaf && random.nextDouble() >= loss) {
+            if (host != null
+                    && roles().contains(severed) == host.roles().contains(severed)
+                    && !mute
+                    && !host.deaf
+                    && random.nextDouble() >= loss) {
                 host.after(latency + host.latency, () -> {
                     host.trace(message);
                     host.receive(message);
@@ -161,7 +173,10 @@ final class EdgeWorld {
             cores.add(this);
             started.add(this);
             state = new RosterState(
-                    address, uid, new Cores(List.of(), Set.of(), null, false, Optional.of("it is starting")), this);
+                    address,
+                    uid,
+                    new Cores(List.of(), Set.of(), null, false, Optional.of("it is starting"), Optional.empty()),
+                    this);
             gossip();
         }
 
@@ -179,7 +194,8 @@ final class EdgeWorld {
                             .stream().map(core -> core.uid).collect(Collectors.toSet()),
                     leader,
                     !cutOff || mistake == Mistake.MINORITY_ACCEPTS_EDGES,
-                    Optional.empty());
+                    Optional.empty(),
+                    roles().stream().filter(region -> cutOff).findFirst());
         }
 
         Optional<Entry> entry(Edge edge) {
@@ -290,6 +306,11 @@ final class EdgeWorld {
         }
 
         @Override
+        public Map<String, Duration> roundTrips() {
+            return Map.of();
+        }
+
+        @Override
         public long random() {
             return random.nextLong();
         }
@@ -328,7 +349,9 @@ final class EdgeWorld {
                                 null,
                                 view.leader(),
                                 view.revision(),
-                                view.entries()));
+                                view.entries(),
+                                view.cutOff(),
+                                view.roundTrips()));
             } else {
                 super.send(to, message);
             }
@@ -355,6 +378,7 @@ final class EdgeWorld {
         int givenUp;
 
         int isolations;
+        boolean sheltered;
 
         /** Changes name it as missing after its removal. */
         boolean listed;
@@ -390,12 +414,14 @@ final class EdgeWorld {
                     view.members(),
                     view.leader(),
                     view.revision(),
-                    view.entries());
+                    view.entries(),
+                    view.cutOff(),
+                    view.roundTrips());
         }
 
         @Override
         public void search() {
-            cores.forEach(core -> send(core.address, new EdgeMessage.Find(address)));
+            cores.forEach(core -> send(core.address, new EdgeMessage.Find(address, roles())));
         }
 
         @Override
@@ -449,9 +475,24 @@ final class EdgeWorld {
         }
 
         @Override
-        public void publish(List<Node> all, @Nullable String leader) {
+        public void publish(List<Node> all, @Nullable String leader, boolean cutOff) {
             members = all;
+            sheltered = cutOff;
         }
+
+        @Override
+        public List<String> nearCores() {
+            return members.stream()
+                    .filter(node -> node.reachable()
+                            && !roles().isEmpty()
+                            && node.roles().equals(roles()))
+                    .map(Node::address)
+                    .filter(node -> hosts.get(node) instanceof Core)
+                    .toList();
+        }
+
+        @Override
+        public void setRoundTrips(String core, Map<String, Duration> fromHome) {}
 
         @Override
         public void isolated() {

@@ -5,6 +5,7 @@ import io.weir.node.auth.signature.decide.ReplayCache;
 import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Services;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ReplayMessage;
@@ -43,7 +44,7 @@ final class ReplayAgent {
     private final ActorRef<ReplayMessage> self;
     private final ActorSystem<?> system;
     private final AtomicInteger remembered;
-    private final long longestWaitNanos;
+    private final Duration longestWait;
     private Map<Address, ActorRef<ReplayMessage>> agents = Map.of();
     private long numbers;
     private boolean member;
@@ -54,7 +55,7 @@ final class ReplayAgent {
     private record Open(long number, ReplayVote ballot, long begunNanos, ReplayCommand.Show asked) {}
 
     private ReplayAgent(ActorContext<ReplayCommand> context, Duration longestWait, AtomicInteger remembered) {
-        longestWaitNanos = longestWait.toNanos();
+        this.longestWait = longestWait;
         this.remembered = remembered;
         self = context.messageAdapter(ReplayMessage.class, ReplayCommand.Wire::new);
         system = context.getSystem();
@@ -128,8 +129,9 @@ final class ReplayAgent {
                 number,
                 self);
         Members members = Members.of(system);
-        ReplayVote ballot =
-                new ReplayVote(members.cores().size(), askOthers(members, question) + (members.isCore() ? 1 : 0));
+        // The members of a region that has started alone are no majority of the cluster.
+        int cores = members.cores().size() * (members.isCutOffRegion() ? 2 : 1);
+        ReplayVote ballot = new ReplayVote(cores, askOthers(members, question) + (members.isCore() ? 1 : 0));
         Open open = new Open(number, ballot, System.nanoTime(), show);
         ballots.put(number, open);
         byAge.add(open);
@@ -213,6 +215,8 @@ final class ReplayAgent {
     }
 
     private Behavior<ReplayCommand> endLate() {
+        // TCP sends a lost packet again after about two round trips.
+        long longestWaitNanos = RoundTrips.get(system).extend(longestWait, 4).toNanos();
         awaitMembership();
         long now = System.nanoTime();
         for (Open oldest = byAge.peek(); oldest != null; oldest = byAge.peek()) {

@@ -1,0 +1,65 @@
+package io.weir.node.cluster.decide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+
+class RegionalHomesTest {
+    private EdgeWorld world;
+    private EdgeWorld.Core near;
+    private EdgeWorld.Edge edge;
+
+    @BeforeEach
+    void start(RepetitionInfo run) {
+        world = new EdgeWorld(run.getCurrentRepetition(), EdgeWorld.Mistake.NONE);
+        near = world.new Core("eu/core");
+        Stream.of("us/core", "ap/core").forEach(address -> world.new Core(address).trace("starts"));
+        edge = world.new Edge("eu/edge");
+        edge.idle = world.random.nextBoolean();
+        settle();
+    }
+
+    @RepeatedTest(20)
+    void anEdgeNodeReturnsToItsRegion() {
+        assertThat(edge.home).isEqualTo("eu/core");
+        near.alive = false;
+        settle();
+        assertThat(edge.home).isIn("us/core", "ap/core");
+        near = world.new Core("eu/core");
+        settle();
+        assertThat(edge.home).isEqualTo("eu/core");
+        assertThat(edge.isolations).isZero();
+    }
+
+    @RepeatedTest(20)
+    void aRegionThatIsCutOffStaysTogetherAndCatchesUpAfterwards() {
+        near.cutOff = true;
+        world.severed = "eu";
+        EdgeWorld.Edge late = world.new Edge("eu/late");
+        settle();
+        world.revision++;
+        assertThat(List.of(edge, late)).allMatch(one -> one.sheltered && "eu/core".equals(one.home));
+        near.cutOff = false;
+        world.severed = "";
+        settle();
+        assertThat(List.of(edge, late))
+                .allMatch(one -> !one.sheltered && "eu/core".equals(one.home) && one.liveRevision == world.revision);
+    }
+
+    @RepeatedTest(20)
+    void aFarHomeWithAMajorityIsBetterThanANearOneWithout() {
+        near.cutOff = true;
+        settle();
+        assertThat(edge.home).isIn("us/core", "ap/core");
+        assertThat(edge.sheltered).isFalse();
+    }
+
+    private void settle() {
+        world.announceCores(EdgeWorld.MS, EdgeWorld.SECOND);
+        world.run(40 * EdgeWorld.SECOND);
+    }
+}
