@@ -130,6 +130,7 @@ faketime_library() {
 need_fault_tools() {
     PATH=$PATH:/usr/sbin:/sbin
     command -v ip >/dev/null || missing="$missing iproute2"
+    command -v socat >/dev/null || missing="$missing socat"
     # Only root can mount such a disk.
     if [ "$(id -u)" = 0 ]; then
         command -v mkfs.ext4 >/dev/null || missing="$missing e2fsprogs"
@@ -138,7 +139,7 @@ need_fault_tools() {
     [ -n "$(faketime_library)" ] || missing="$missing libfaketime"
 }
 
-# run_faults [SEED [MINUTES [adapted]]], or run_faults SCENARIO
+# run_faults [SEED [MINUTES [adapted|regions]]], or run_faults SCENARIO
 run_faults() {
     failure=2
     scenarios=$(sed -n 's/^    \([A-Z_]*\) {$/\1/p' "$root/node/src/test/java/io/weir/node/faults/Scenario.java" | tr 'A-Z_\n' 'a-z- ')
@@ -148,8 +149,8 @@ run_faults() {
         request=$1
         folder=node/target/faults/$1
     else
-        [ $# -le 2 ] || [ "$# $3" = "3 adapted" ] ||
-            fail "usage: weir test --faults [SEED [MINUTES [adapted]]], or weir test --faults SCENARIO"
+        [ $# -le 2 ] || [ "$# $3" = "3 adapted" ] || [ "$# $3" = "3 regions" ] ||
+            fail "usage: weir test --faults [SEED [MINUTES [adapted|regions]]], or weir test --faults SCENARIO"
         echo "$seed" | grep -qxE '[0-9]{1,18}' || fail "'$seed' is no seed (expected a whole number, or alone one of: ${scenarios% })"
         echo "$minutes" | grep -qxE '[1-9][0-9]{0,1}' || fail "'$minutes' is no number of minutes (expected 1 to 99)"
         request="schedule $seed $minutes${3:+ $3}"
@@ -294,7 +295,6 @@ run_tests() {
     PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
     need_fault_tools
     need_site_tools
-    command -v socat >/dev/null || missing="$missing socat"
     # A client of HTTP/3 that is not built on Netty.
     command -v gtlsclient >/dev/null || missing="$missing ngtcp2-client"
     command -v chromium >/dev/null || missing="$missing chromium"

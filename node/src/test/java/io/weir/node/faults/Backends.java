@@ -59,9 +59,11 @@ final class Backends implements AutoCloseable {
               - { name: cookie, match: { path: /cookie/** }, to: cookie }
             """;
 
+    private final boolean regions;
     private final List<HttpServer> servers = new ArrayList<>();
 
     Backends(History history, Executor threads) throws IOException {
+        regions = history.regions;
         for (String name : List.of("a", "b", "c")) {
             HttpServer server = HttpServer.create(new InetSocketAddress(Namespaces.ROUTER, 0), 128);
             server.createContext("/", exchange -> respond(history, name, exchange));
@@ -102,7 +104,7 @@ final class Backends implements AutoCloseable {
                 .map(host -> "  - { name: calm-#, match: { path: /calm/# }, policies: [calm], to: plain }\n"
                         .replace("#", host.toString()))
                 .collect(Collectors.joining());
-        return CONFIGURATION
+        return (regions ? withRegions(CONFIGURATION) : CONFIGURATION)
                         .formatted(
                                 LimitChecks.SLOTS,
                                 LimitChecks.RATE,
@@ -111,6 +113,24 @@ final class Backends implements AutoCloseable {
                                 zoneWithoutNewYear())
                         .replace("@ALL@", endpoints)
                 + calm;
+    }
+
+    private static String withRegions(String plain) {
+        return plain.replace("requests: 10000,", "requests: 10000, credit: 3%%,")
+                        .replace(
+                                "\npolicies:\n",
+                                """
+
+              - name: local
+                endpoints: [@ALL@]
+                limits: { concurrency: 200, scope: region }
+                sticky: { key: "header:X-Key", scope: region }
+            policies:
+              - { name: regional, rate-limit: { key: "header:X-Key", rate: %2$d/s, burst: %3$d, scope: region } }
+              - { name: local, rate-limit: { key: "header:X-Key", rate: 1000/s, scope: region } }
+            """)
+                + "  - { name: regional, match: { path: /regional/** }, policies: [regional], to: plain }\n"
+                + "  - { name: local, match: { path: /local/** }, policies: [local], to: local }\n";
     }
 
     /** No clock of the run may reach another period of the quota. */

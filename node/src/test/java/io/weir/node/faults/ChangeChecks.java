@@ -77,6 +77,11 @@ final class ChangeChecks {
     private boolean mayLack(Request read, Change change) {
         Host host = read.host();
         boolean confirmedByAll = change.operation() == Operation.REVOKE && change.status() == 200;
+        if (history.regions
+                && timeline.mayHaveStartedAlone(host, read.at())
+                && host.neighbours().stream().anyMatch(source -> !reached(source, change, read))) {
+            return true; // it has what the voter of its region has stored
+        }
         if (timeline.started(host, read.at()) >= change.end() || confirmedByAll) {
             return false;
         }

@@ -28,6 +28,9 @@ final class Checker {
         found.addAll(new LimitChecks(history, timeline).all());
         found.addAll(new TrafficChecks(history, timeline).all());
         found.addAll(OnceChecks.all(history));
+        if (history.regions) {
+            found.addAll(new RegionChecks(history, timeline).all());
+        }
         found.addAll(BudgetChecks.all(history));
         found.addAll(agreement(history, timeline));
         found.addAll(status(history, timeline, found));

@@ -261,6 +261,47 @@ class CheckerTest {
                 .isEqualTo(9_000);
     }
 
+    @Test
+    void aRegionThatIsCutOffServesWhatIsLocalAndTheOthersServeAll() {
+        Event cut = fault(10, Fault.isolate(C1.neighbours()));
+        Event failed = request(11, E1, Route.CREDIT, 503, "");
+
+        assertThat(brokenInRegions(cut, request(11, E1, Route.LOCAL, 429, ""))).containsExactly(Promise.SERVED);
+        assertThat(brokenInRegions(cut, request(11, E1, Route.QUOTA, 503, ""), failed))
+                .isEmpty();
+        assertThat(brokenInRegions(request(1, E1, Route.CREDIT, 200, ""), cut, failed))
+                .containsExactly(Promise.SERVED);
+        assertThat(brokenInRegions(cut, request(11, C2, Route.QUOTA, 503, ""))).containsExactly(Promise.SERVED);
+        assertThat(brokenInRegions(cut, fault(11, Kind.KILL.of(C3)), request(12, C2, Route.QUOTA, 503, "")))
+                .isEmpty();
+    }
+
+    @Test
+    void aCutMovesNoSeatAndCountsNothingTwice() {
+        assertThat(brokenInRegions(fault(1, Kind.NEW_CORES.of(E1, C2, C3)))).isEmpty();
+        assertThat(brokenInRegions(fault(1, Kind.NEW_CORES.of(C1, C2, E1)))).containsExactly(Promise.AGREEMENT);
+        assertThat(brokenInRegions(request(1, E1, Route.CREDIT, 200, ""), new Event.Count(9_000, "k", 2)))
+                .containsExactly(Promise.QUOTAS);
+    }
+
+    @Test
+    void aNodeThatStartsAloneMayOnlyLackWhatItsRegionHasMissed() {
+        Event cut = fault(10, Fault.isolate(C1.neighbours()));
+        Event killed = fault(30, Kind.KILL.of(C1));
+        Event started = fault(31, Kind.START.of(C1));
+
+        assertThat(brokenInRegions(cut, change(20, C2, Operation.REVOKE, 202), killed, started, read(70, C1, 200)))
+                .isEmpty();
+        assertThat(brokenInRegions(change(5, C2, Operation.REVOKE, 200), cut, killed, started, read(70, C1, 200)))
+                .containsExactly(Promise.CHANGES);
+    }
+
+    private static Set<Promise> brokenInRegions(Event... events) {
+        History history = new History(Pace.FIXED, true);
+        Stream.of(events).forEach(history::add);
+        return Checker.check(history).stream().map(Violation::promise).collect(Collectors.toSet());
+    }
+
     private static Set<Promise> broken(Event... events) {
         return Checker.check(history(Pace.FIXED, events)).stream()
                 .map(Violation::promise)

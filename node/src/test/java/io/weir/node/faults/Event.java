@@ -105,6 +105,10 @@ sealed interface Event {
         BUDGET,
         /** Far below its rate limit. Each host has its own route, so that usage can be told apart. */
         CALM,
+        /** With regions: an exceeded rate limit of each region. */
+        REGIONAL,
+        /** With regions: far below a rate limit and a concurrency limit of each region, and sticky in it. */
+        LOCAL,
         /** Sticky by {@code sticky.key}. */
         SESSION,
         COOKIE;

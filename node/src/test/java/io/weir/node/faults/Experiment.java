@@ -29,7 +29,7 @@ final class Experiment {
      * Fails with the report, or skips the test if this machine has no namespaces.
      *
      * @param name of a {@link Scenario}, or {@link #SABOTAGE}, or that of a schedule in the known failures
-     * @param schedule its seed and minutes, and {@code adapted} for that {@link Pace}
+     * @param schedule its seed and minutes, and {@code adapted} for that {@link Pace}, or {@code regions}
      */
     static void run(String name, String... schedule) throws IOException, InterruptedException {
         Path folder = FOLDERS.resolve(name + (schedule.length == 0 ? "" : "-" + schedule[0]));
@@ -41,6 +41,7 @@ final class Experiment {
             unshare.add("--map-root-user");
         }
         Optional<String> obstacle = Namespaces.obstacle()
+                .or(() -> hasRegions(name, List.of(schedule)) ? Namespaces.obstacleToDelay() : Optional.empty())
                 .or(() -> Namespaces.failure(
                         Stream.concat(unshare.stream(), Stream.of("true")).toList()));
         assumeTrue(obstacle.isEmpty(), () -> "no namespaces: " + obstacle.orElseThrow());
@@ -75,20 +76,23 @@ final class Experiment {
             throws IOException {
         // Each response of a backend would wait for a delayed acknowledgement.
         System.setProperty("sun.net.httpserver.nodelay", "true");
+        boolean regions = hasRegions(name, scheduleWords);
         long seed = scheduleWords.isEmpty() ? 0 : Long.parseLong(scheduleWords.get(0));
         Optional<Schedule> schedule = scheduleWords.stream()
                 .skip(1)
                 .findFirst()
-                .map(minutes -> Schedule.of(seed, Duration.ofMinutes(Integer.parseInt(minutes))));
+                .map(minutes -> Schedule.of(seed, Duration.ofMinutes(Integer.parseInt(minutes)), regions));
         boolean adapted = schedule.isPresent() ? scheduleWords.contains("adapted") : !name.equals(SABOTAGE);
-        Pace pace = adapted ? Pace.ADAPTED : Pace.FIXED;
+        Pace pace = adapted || regions ? Pace.ADAPTED : Pace.FIXED;
         try (Run run = new Run(
                 folder,
                 schedule.map(Schedule::discovery).orElse(Discovery.SEEDS),
                 ext4,
                 name.equals(Scenario.NEW_CORES.toString())
+                        || name.equals(Scenario.LOST_REGION.toString())
                         || schedule.filter(Schedule::autoRoles).isPresent(),
-                pace)) {
+                pace,
+                regions)) {
             try {
                 if (schedule.isPresent()) {
                     run.follow(schedule.get(), seed);
@@ -122,6 +126,10 @@ final class Experiment {
             }
             return report.objections().isEmpty();
         }
+    }
+
+    private static boolean hasRegions(String name, List<String> scheduleWords) {
+        return name.equals(Scenario.LOST_REGION.toString()) || scheduleWords.contains("regions");
     }
 
     private static Scenario scenario(String name) {

@@ -9,11 +9,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** The events of one run. Any thread may add to it. */
 final class History {
     final Pace pace;
+    final boolean regions;
 
     private final long begun = System.nanoTime();
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
     History(Pace pace) {
+        this(pace, false);
+    }
+
+    History(Pace pace, boolean regions) {
+        this.regions = regions;
         this.pace = pace;
     }
 

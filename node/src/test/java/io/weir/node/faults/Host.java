@@ -18,6 +18,20 @@ enum Host {
         return CORES.contains(this);
     }
 
+    /** In a run with regions. */
+    String region() {
+        return switch (this) {
+            case C1, E1 -> "eu";
+            case C2, E2 -> "us";
+            case C3 -> "ap";
+        };
+    }
+
+    /** The hosts of its region, itself included. */
+    List<Host> neighbours() {
+        return ALL.stream().filter(host -> host.region().equals(region())).toList();
+    }
+
     /** Its number in the test kit. */
     @SuppressWarnings("EnumOrdinal")
     int index() {

@@ -45,6 +45,7 @@ final class LimitChecks {
         List<Violation> found = new ArrayList<>();
         groups(Route.DENY, admitted -> "").forEach(group -> rate(group).ifPresent(found::add));
         groups(Route.SHARE, this::side).forEach(group -> rate(group).ifPresent(found::add));
+        groups(Route.REGIONAL, this::region).forEach(group -> rate(group).ifPresent(found::add));
         groups(Route.QUOTA, admitted -> "").forEach(group -> quota(group).ifPresent(found::add));
         history.all(Event.Count.class).forEach(count -> uncounted(count).ifPresent(found::add));
         groups(Route.SLOTS, this::side).forEach(group -> slots(group).ifPresent(found::add));
@@ -58,6 +59,15 @@ final class LimitChecks {
                         request.host(), request.at(), admitted.backend().end())
                 ? "majority"
                 : request.host().toString();
+    }
+
+    /** A region shares one limit, also while it is cut off. */
+    private String region(Admitted admitted) {
+        Host host = admitted.request().host();
+        return timeline.hasIntactRegion(
+                        host, admitted.request().at(), admitted.backend().end())
+                ? host.region()
+                : host.toString();
     }
 
     /** By key and side, each in the order of arrival. */

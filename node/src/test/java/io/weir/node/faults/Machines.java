@@ -84,6 +84,9 @@ final class Machines implements AutoCloseable {
             Disk disk = new Disk(folder.resolve(host + "-disk"), ext4);
             disks.put(host, disk);
             setClock(host, 0);
+            if (history.regions) {
+                settings.add(host.index() + ":weir.node.region=" + host.region());
+            }
             Stream.concat(
                             Stream.of(
                                     "weir.node.name=" + host,

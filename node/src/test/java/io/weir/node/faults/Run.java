@@ -10,9 +10,11 @@ import io.weir.node.faults.Event.Status;
 import io.weir.node.faults.Fault.Kind;
 import io.weir.node.faults.Machines.Discovery;
 import io.weir.node.testkit.Namespaces;
+import io.weir.node.testkit.SlowLink;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,6 +41,12 @@ final class Run implements AutoCloseable {
     private static final long ELECTION_MILLIS = 8_000;
     private static final long ALONE_MILLIS = 18_000;
 
+    /** Between regions. */
+    private static final Duration ONE_WAY = Duration.ofMillis(50);
+
+    private static final Duration JITTER = Duration.ofMillis(5);
+    private static final double LOSS = 0.002;
+
     final History history;
     final Machines machines;
     final Clients clients;
@@ -49,8 +57,14 @@ final class Run implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final List<CompletableFuture<?>> observers = new ArrayList<>();
 
-    Run(Path folder, Discovery discovery, boolean ext4, boolean autoRoles, Pace pace) throws IOException {
-        history = new History(pace);
+    Run(Path folder, Discovery discovery, boolean ext4, boolean autoRoles, Pace pace, boolean regions)
+            throws IOException {
+        history = new History(pace, regions);
+        if (regions) {
+            network.route(
+                    (from, to) -> !Host.ALL.get(from).neighbours().contains(Host.ALL.get(to)),
+                    new SlowLink(ONE_WAY, JITTER, LOSS, 0));
+        }
         backends = new Backends(history, threads);
 
         machines = new Machines(folder, history, network, backends.configuration(), discovery, ext4, autoRoles);
@@ -88,7 +102,11 @@ final class Run implements AutoCloseable {
         Workload workload = startWorkload(seed);
         Await.sleep(CALM_MILLIS);
         for (Schedule.Step step : schedule.steps()) {
-            machines.apply(step.fault());
+            if (step.awaitsStart()) {
+                start(step.fault().hosts().toArray(Host[]::new));
+            } else {
+                machines.apply(step.fault());
+            }
             if (step.awaitsRecovery()) {
                 awaitRecovery();
                 patiently(() -> Host.ALL.stream().allMatch(machines::hasStarted));
@@ -102,7 +120,7 @@ final class Run implements AutoCloseable {
     }
 
     /** Records the voters whenever a leader has others than before. There are four if one has returned during its replacement. */
-    private void followCores(List<Host> first) {
+    void followCores(List<Host> first) {
         AtomicReference<List<Host>> known = new AtomicReference<>(first);
         for (Host host : Host.ALL) {
             observe(CORES_MILLIS, () -> {
@@ -114,8 +132,13 @@ final class Run implements AutoCloseable {
         }
     }
 
+    /** Lets the traffic go on, so that the checker has requests to judge. */
+    void serve() {
+        Await.sleep(CALM_MILLIS);
+    }
+
     Workload startWorkload(long seed) {
-        return new Workload(clients, threads, seed, history.pace);
+        return new Workload(clients, threads, seed, history.pace, history.regions);
     }
 
     /** Starts nodes, and waits until they are ready. */
@@ -149,7 +172,9 @@ final class Run implements AutoCloseable {
         Await.until(() -> "three voters instead of " + cores, () -> {
             cores.clear();
             cores.addAll(clients.voters(observer));
-            return cores.size() == Host.CORES.size() && Collections.disjoint(cores, without);
+            return cores.size() == Host.CORES.size()
+                    && Collections.disjoint(cores, without)
+                    && (!history.regions || RegionChecks.coversAll(cores));
         });
         machines.apply(Kind.NEW_CORES.of(List.copyOf(cores)));
         return cores;

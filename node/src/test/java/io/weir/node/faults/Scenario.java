@@ -125,6 +125,26 @@ enum Scenario {
         }
     },
 
+    /** The cluster chooses the roles. Under traffic, a region is cut off, loses its power, starts alone, and returns. */
+    LOST_REGION {
+        @Override
+        void play(Run run) {
+            run.followCores(run.awaitCores(C1, List.of()));
+            Workload workload = run.startWorkload(1);
+            run.serve();
+            run.machines.apply(Fault.isolate(C1.neighbours()));
+            C1.neighbours().forEach(host -> awaitRemoval(run, C3, host));
+            run.serve();
+            run.machines.apply(POWER_CUT.of(C1, E1));
+            run.start(C1, E1);
+            run.serve();
+            run.machines.apply(HEAL.of());
+            run.awaitStatus(C3, status -> status.members().size() == Host.ALL.size());
+            run.serve();
+            workload.stop();
+        }
+    },
+
     /** All nodes stop in order and start again, one edge node with an empty disk. */
     SESSIONS_AFTER_RESTART {
         private static final int SESSIONS_OF_A_NODE = 12;

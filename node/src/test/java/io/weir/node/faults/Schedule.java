@@ -21,8 +21,11 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
     /** A start, the time that the cluster has to recover, and some more in which it must agree. */
     private static final int RECOVERY_SECONDS = 30;
 
-    /** @param pauseMillis after it */
-    record Step(Fault fault, long pauseMillis) {
+    /**
+     * @param pauseMillis after it
+     * @param awaitsStart the pause begins when the nodes are ready
+     */
+    record Step(Fault fault, long pauseMillis, boolean awaitsStart) {
         /** Such a pause is only an estimate: it lasts until all nodes have started and have had time to recover. */
         boolean awaitsRecovery() {
             return pauseMillis >= 1000L * RECOVERY_SECONDS;
@@ -52,14 +55,32 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
         STEP_CLOCKS
     }
 
+    private enum RegionTrouble {
+        CUT_OFF,
+        LOST,
+        RESTART_WHILE_CUT_OFF,
+        FLAP
+    }
+
     static Schedule of(long seed, Duration length) {
+        return of(seed, length, false);
+    }
+
+    /** @param regions every other episode then hits a whole region, beginning with the first */
+    static Schedule of(long seed, Duration length, boolean regions) {
         // Neighbouring seeds would give Random nearly the same first numbers.
         Generator generator = new Generator(
                 new Random(new SplittableRandom(seed).nextLong()),
                 seed % 2 == 0 ? Discovery.SEEDS : Discovery.DNS,
                 Math.floorMod(seed, 4) == 3);
-        while (generator.steps.stream().mapToLong(Step::pauseMillis).sum() < length.toMillis()) {
-            generator.episode();
+        for (int episode = 0;
+                generator.steps.stream().mapToLong(Step::pauseMillis).sum() < length.toMillis();
+                episode++) {
+            if (regions && episode % 2 == 0) {
+                generator.regionEpisode();
+            } else {
+                generator.episode();
+            }
         }
         return new Schedule(generator.discovery, generator.autoRoles, List.copyOf(generator.steps));
     }
@@ -113,6 +134,34 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
             } else {
                 pause(2, 8);
             }
+        }
+
+        void regionEpisode() {
+            List<Host> region = shuffled(Host.CORES).get(0).neighbours();
+            add(Fault.isolate(region));
+            RegionTrouble trouble = shuffled(List.of(RegionTrouble.values())).get(0);
+            switch (trouble) {
+                case CUT_OFF -> pause(0, 10);
+                case LOST -> add(Kind.POWER_CUT.of(region));
+                case RESTART_WHILE_CUT_OFF -> {
+                    pause(0, 10);
+                    List<Host> hosts = some(region);
+                    add((random.nextBoolean() ? Kind.KILL : Kind.POWER_CUT).of(hosts));
+                    steps.add(new Step(Kind.START.of(hosts), 0, true));
+                }
+                case FLAP -> {
+                    pause(2, 14);
+                    add(Kind.HEAL.of());
+                    pause(1, 8);
+                    add(Fault.isolate(region));
+                }
+            }
+            pause(8, 18);
+            add(Kind.HEAL.of());
+            if (trouble == RegionTrouble.LOST) {
+                add(Kind.START.of(region));
+            }
+            pause(RECOVERY_SECONDS, RECOVERY_SECONDS + 3);
         }
 
         /** False if it needs more running nodes than the episode has left. */
@@ -245,7 +294,7 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
 
         private void add(Fault fault) {
             if (!fault.hosts().isEmpty() || fault.kind() == Kind.HEAL) {
-                steps.add(new Step(fault, 0));
+                steps.add(new Step(fault, 0, false));
             }
         }
 
@@ -253,7 +302,7 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
             long millis = 1000L * minSeconds + random.nextInt(1000 * (maxSeconds - minSeconds));
             if (!steps.isEmpty()) {
                 Step last = steps.remove(steps.size() - 1);
-                steps.add(new Step(last.fault(), last.pauseMillis() + millis));
+                steps.add(new Step(last.fault(), last.pauseMillis() + millis, last.awaitsStart()));
             }
         }
     }

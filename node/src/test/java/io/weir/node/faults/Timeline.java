@@ -80,6 +80,13 @@ final class Timeline {
             return runs(host) && clear ? side : Set.of();
         }
 
+        /** Whether all cuts are those around one whole region, or there is none. */
+        boolean cutsOnlyARegion() {
+            return cuts.isEmpty()
+                    || Host.CORES.stream()
+                            .anyMatch(core -> cuts.equals(Set.copyOf(links(Fault.isolate(core.neighbours())))));
+        }
+
         private Set<Host> reached(Host host, List<Host> cores) {
             Set<Host> reached = EnumSet.noneOf(Host.class);
             cores.stream()
@@ -214,6 +221,27 @@ final class Timeline {
         return readySince(host, from)
                 .map(ready -> connected(host, Math.max(ready, from - RECOVERY_MILLIS), to))
                 .orElse(false);
+    }
+
+    /** Whether the host's region, cut off or not, has had no other fault for the time of a recovery, or since the start of its nodes. */
+    boolean hasIntactRegion(Host host, long from, long to) {
+        return !sometime(
+                        from - RECOVERY_MILLIS,
+                        to,
+                        state -> !state.cutsOnlyARegion()
+                                || !state.frozen().isEmpty()
+                                || !state.full().isEmpty())
+                && !sometime(from, to, state -> !host.neighbours().stream().allMatch(state::runs));
+    }
+
+    /** Whether its process may have become ready without a majority. */
+    boolean mayHaveStartedAlone(Host host, long at) {
+        long ready = readySince(host, at).orElse(at);
+        return sometime(
+                started(host, at),
+                ready,
+                state -> state.after(Kind.START.of(host)).side(host).size() * 2
+                        <= state.cores().size());
     }
 
     /** Whether each core node was down or not ready yet, at some moment of the period. */

@@ -28,6 +28,7 @@ final class Workload {
     private final Clients clients;
     private final Executor threads;
     private final Random random;
+    private final boolean regions;
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final List<CompletableFuture<?>> sent = new ArrayList<>();
     private final CompletableFuture<Void> ticks;
@@ -40,7 +41,8 @@ final class Workload {
     private final List<String> cookies = new CopyOnWriteArrayList<>();
 
     /** Begins at once. */
-    Workload(Clients clients, Executor threads, long seed, Pace pace) {
+    Workload(Clients clients, Executor threads, long seed, Pace pace, boolean regions) {
+        this.regions = regions;
         this.clients = clients;
         this.threads = threads;
         this.random = new Random(seed);
@@ -64,6 +66,14 @@ final class Workload {
     private void tick(int tick) {
         request(Route.DENY, "busy");
         request(Route.SHARE, "busy");
+        if (regions) {
+            // Always on the same region for a while, so that it exceeds its limit.
+            List<Host> busy =
+                    Host.CORES.get(tick / TICKS_OF_A_QUOTA % Host.CORES.size()).neighbours();
+            Host host = busy.get(random.nextInt(busy.size()));
+            send(() -> clients.request(host, Route.REGIONAL, "busy"));
+            request(Route.LOCAL, "local-" + random.nextInt(CALM_KEYS));
+        }
         request(Route.SLOTS, "all");
         if (tick % 2 == 0) {
             request(Route.SLOTS, "all");

@@ -1,0 +1,116 @@
+package io.weir.node.faults;
+
+import io.weir.node.faults.Event.Request;
+import io.weir.node.faults.Event.Route;
+import io.weir.node.faults.Fault.Kind;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the promises mean in addition for a cluster with regions. */
+final class RegionChecks {
+    /** These reject requests with 503 by their configuration. */
+    private static final Set<Route> MAY_FAIL = Set.of(Route.DENY, Route.SLOTS);
+
+    private final History history;
+    private final Timeline timeline;
+    private final List<Request> onCredit;
+
+    RegionChecks(History history, Timeline timeline) {
+        this.history = history;
+        this.timeline = timeline;
+        onCredit = history.requests(Route.CREDIT);
+    }
+
+    List<Violation> all() {
+        return Stream.of(unserved(), countedTwice(), movedSeats())
+                .flatMap(found -> found)
+                .toList();
+    }
+
+    private Stream<Violation> unserved() {
+        return history.all(Request.class).stream()
+                .filter(request -> isFailure(request) && (needsOnlyItsRegion(request) || isBesideALostRegion(request)))
+                .map(request -> Violation.at(
+                        request.end(),
+                        Promise.SERVED,
+                        "the region " + request.host().region() + " did not serve a request",
+                        request));
+    }
+
+    private static boolean isFailure(Request request) {
+        boolean belowLimits = request.route() == Route.LOCAL || request.route() == Route.CREDIT;
+        return belowLimits ? request.status() != 200 : request.status() == 0 || request.status() >= 500;
+    }
+
+    /** Also while the link breaks or returns. */
+    private boolean needsOnlyItsRegion(Request request) {
+        boolean local =
+                switch (request.route()) {
+                    case KEY, LOCAL, REGIONAL, COOKIE -> true;
+                    case CREDIT -> hasCredit(request);
+                    default -> false;
+                };
+        return local && timeline.hasIntactRegion(request.host(), request.at(), request.end());
+    }
+
+    /** It has used the quota since the last start in its region. An edge node needs the counts of its home. */
+    private boolean hasCredit(Request request) {
+        long started = request.host().neighbours().stream()
+                .mapToLong(host -> timeline.started(host, request.at()))
+                .max()
+                .orElseThrow();
+        return onCredit.stream()
+                .anyMatch(earlier -> earlier.host() == request.host()
+                        && earlier.status() == 200
+                        && earlier.at() > started
+                        && earlier.end() < request.at());
+    }
+
+    /** One other region was cut off, and all faults of the last recovery time were in it. */
+    private boolean isBesideALostRegion(Request request) {
+        long from = request.at() - Timeline.RECOVERY_MILLIS;
+        return !MAY_FAIL.contains(request.route())
+                && timeline.sometime(from, request.end(), state -> !state.cuts().isEmpty())
+                && Host.CORES.stream()
+                        .map(Host::neighbours)
+                        .filter(lost -> !lost.contains(request.host()))
+                        .anyMatch(lost -> !timeline.sometime(from, request.end(), state -> !isConfinedTo(lost, state)));
+    }
+
+    private static boolean isConfinedTo(List<Host> region, Timeline.State state) {
+        return state.cutsOnlyARegion()
+                && state.cuts().stream().noneMatch(link -> Collections.disjoint(link, region))
+                && state.after(Kind.HEAL.of()).after(Kind.START.of(region)).isWhole();
+    }
+
+    /** Only a process that ends leaves credit that counts as used. */
+    private Stream<Violation> countedTwice() {
+        boolean ended = timeline.faults().stream()
+                .map(event -> event.fault().kind())
+                .anyMatch(kind -> kind.isCrash() || kind == Kind.STOP);
+        return history.all(Event.Count.class).stream()
+                .filter(count -> !ended
+                        && count.used()
+                                > onCredit.stream()
+                                        .filter(request -> request.key().equals(count.key()))
+                                        .count())
+                .map(count -> Violation.at(
+                        count.at(), Promise.QUOTAS, count.key() + " has more counts than requests", count));
+    }
+
+    /** A stop in order can reduce the voters, and one that has lost its files is removed before it returns. */
+    private Stream<Violation> movedSeats() {
+        return timeline.faults().stream()
+                .takeWhile(event -> event.fault().kind() != Kind.STOP
+                        && !event.fault().kind().losesFiles())
+                .filter(event -> event.fault().kind() == Kind.NEW_CORES
+                        && !coversAll(event.fault().hosts()))
+                .map(event -> Violation.at(event.at(), Promise.AGREEMENT, "a region has lost its seat", event));
+    }
+
+    static boolean coversAll(List<Host> voters) {
+        return Host.CORES.stream().noneMatch(core -> Collections.disjoint(core.neighbours(), voters));
+    }
+}
