@@ -39,6 +39,9 @@ public final class DemoCommand implements Callable<Integer> {
                     "Node 1's data port. The others are among the 1,023 ports above it. Default: ${DEFAULT-VALUE}")
     private int basePort = DemoPlan.DEFAULT_BASE_PORT;
 
+    @Option(names = "--regions", description = "Spread nodes and backends over the regions eu, us and ap.")
+    private boolean regions;
+
     @Option(names = "--keep", description = "Keep the demo's folder (data, logs, configuration) on exit.")
     private boolean keep;
 
@@ -54,7 +57,7 @@ public final class DemoCommand implements Callable<Integer> {
         Path folder = Files.createTempDirectory("weir-demo-");
         try (DemoRun run = new DemoRun(plan, new DemoProcess.Launcher(home, folder, keep))) {
             Files.writeString(
-                    folder.resolve("weir.yaml"), plan.document(Files.readString(home.resolve("examples/weir.yaml"))));
+                    folder.resolve("weir.yaml"), plan.document(Files.readString(home.resolve(plan.example()))));
             Files.writeString(folder.resolve("client-secret"), "the demo login accepts any");
             new CertFolder(folder.resolve("certs"), Instant.now()).server(List.of());
             // Runs on Ctrl-C, on SIGTERM and at the normal end alike; closing twice does nothing.
@@ -65,7 +68,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private DemoPlan plan() {
         try {
-            return new DemoPlan(nodes, basePort);
+            return new DemoPlan(nodes, basePort, regions);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

@@ -15,8 +15,10 @@ import java.util.stream.IntStream;
  *
  * @param nodes 1 to 9
  * @param basePort node 1's data port; admin is +100, cluster +200, HTTPS +363 and the first backend +1021
+ * @param regions whether nodes and backends are spread over {@link #REGIONS}
  */
-record DemoPlan(int nodes, int basePort) {
+record DemoPlan(int nodes, int basePort, boolean regions) {
+    static final List<String> REGIONS = List.of("eu", "us", "ap");
     static final int BACKENDS = 3;
     static final int DEFAULT_BASE_PORT = 8080;
     static final int MAX_NODES = 9;
@@ -33,10 +35,28 @@ record DemoPlan(int nodes, int basePort) {
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException("--nodes must be 1 to " + MAX_NODES + ", not " + nodes);
         }
+        if (regions && nodes < REGIONS.size()) {
+            throw new IllegalArgumentException(
+                    "--nodes must be " + REGIONS.size() + " to " + MAX_NODES + " with --regions, not " + nodes);
+        }
         if (basePort < 1 || basePort > MAX_PORT - BACKEND - BACKENDS) {
             throw new IllegalArgumentException(
                     "--base-port must be 1 to " + (MAX_PORT - BACKEND - BACKENDS) + ", not " + basePort);
         }
+    }
+
+    DemoPlan(int nodes, int basePort) {
+        this(nodes, basePort, false);
+    }
+
+    /** Of a node or a backend, from 1; empty without regions. */
+    String region(int number) {
+        return regions ? REGIONS.get((number - 1) % REGIONS.size()) : "";
+    }
+
+    /** The configuration, relative to the installation. */
+    String example() {
+        return regions ? "examples/regions.yaml" : "examples/weir.yaml";
     }
 
     /** @param node from 1 */

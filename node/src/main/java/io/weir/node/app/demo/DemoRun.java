@@ -57,7 +57,7 @@ final class DemoRun implements AutoCloseable {
             return false;
         }
         System.out.printf("weir: ready after %.1f s%n", (System.nanoTime() - begun) / 1e9);
-        System.out.print(startupText(plan, nodes, backends, launcher.folder(), token));
+        System.out.print(DemoText.of(plan, nodes, backends, launcher.folder(), token));
         System.out.flush();
         watch();
         return true;
@@ -100,6 +100,9 @@ final class DemoRun implements AutoCloseable {
                 // Set on every node, because relative paths resolve against the configuration file.
                 "weir.node.document=" + folder.resolve("weir.yaml"),
                 "weir.access-log.output=" + folder.resolve("access-" + node + ".log")));
+        if (plan.regions()) {
+            settings.add("weir.node.region=" + plan.region(node));
+        }
         if (plan.nodes() == 1) {
             settings.add("weir.cluster.discovery.form-after=0s");
         }
@@ -211,56 +214,5 @@ final class DemoRun implements AutoCloseable {
         for (DemoProcess child : children) {
             child.awaitEnd(Math.max(1, (end - System.nanoTime()) / 1_000_000));
         }
-    }
-
-    /** The text printed after startup. */
-    private static String startupText(
-            DemoPlan plan, List<DemoProcess> nodes, List<DemoProcess> backends, Path folder, String token) {
-        StringBuilder text = new StringBuilder("\n");
-        for (int node = 1; node <= nodes.size(); node++) {
-            text.append(String.format(
-                    "  %-11s pid %-8d http://127.0.0.1:%d   admin http://127.0.0.1:%d%n",
-                    nodes.get(node - 1).name(), nodes.get(node - 1).pid(), plan.dataPort(node), plan.adminPort(node)));
-        }
-        for (int backend = 1; backend <= backends.size(); backend++) {
-            text.append(String.format(
-                    "  %-11s pid %-8d http://127.0.0.1:%d%n",
-                    backends.get(backend - 1).name(), backends.get(backend - 1).pid(), plan.backendPort(backend)));
-        }
-        int any = Math.min(2, plan.nodes());
-        String one = "127.0.0.1:" + plan.dataPort(1);
-        String other = "127.0.0.1:" + plan.dataPort(any);
-        text.append("\nIts folder (weir.yaml, certs/, admin-token, NAME.log, NAME.pid) and the admin API's token:\n\n");
-        text.append("  DEMO=").append(folder).append('\n');
-        text.append("  TOKEN=").append(token).append('\n');
-        text.append("\nDashboard (sign in with this token): http://127.0.0.1:" + plan.adminPort(1) + "/\n");
-        text.append("Portal for customers (log in with any name): http://" + one + "/portal/\n");
-        text.append("\nAll nodes are one gateway; send requests to any of them:\n\n");
-        line(text, "curl -s " + one + "/hello/you", "routing: the backends take turns");
-        line(
-                text,
-                "curl -s --cacert $DEMO/certs/ca.pem https://localhost:" + plan.securePort(any) + "/hello/you",
-                "the same over TLS, with the demo's certificate authority");
-        line(text, "curl -si " + other + "/orders/v1/7", "a deprecated version: see the response headers");
-        line(
-                text,
-                "for i in 1 2 3 4 5 6 7; do curl -so /dev/null -w '%{http_code} ' " + one + "/limited/x; done",
-                "5 a second over all nodes, then 429");
-        line(text, "curl -s -H 'X-Session: me' " + other + "/learned/x", "sticky: the same backend, on every node");
-        line(
-                text,
-                "kill -9 $(cat $DEMO/backend-b1.pid); curl -s " + one + "/hello/you",
-                "a backend dies; requests still succeed");
-        line(
-                text,
-                "curl -s -H \"Authorization: Bearer $TOKEN\" 127.0.0.1:" + plan.adminPort(1) + "/v1/cluster",
-                "the cluster members and their state");
-        line(text, "./weir status", "the same in short; ./weir --help lists all commands");
-        text.append("\nCtrl-C stops everything.\n");
-        return text.toString();
-    }
-
-    private static void line(StringBuilder text, String command, String why) {
-        text.append("  ").append(command).append("\n      # ").append(why).append('\n');
     }
 }

@@ -58,4 +58,18 @@ class DemoPlanTest {
         assertThatThrownBy(() -> new DemoPlan(0, 8080)).hasMessage("--nodes must be 1 to 9, not 0");
         assertThatThrownBy(() -> new DemoPlan(3, 65_000)).hasMessageStartingWith("--base-port must be 1 to ");
     }
+
+    @Test
+    void eachRegionGetsNodesAndTheBackendOfTheExample() throws IOException {
+        DemoPlan plan = new DemoPlan(4, 20_000, true);
+        String document = plan.document(Files.readString(Repository.path(plan.example())));
+
+        assertThat(ConfigReader.read(document, "weir.yaml").mistakes()).isEmpty();
+        for (int backend = 1; backend <= DemoPlan.BACKENDS; backend++) {
+            assertThat(document).contains(plan.backendPort(backend) + ", region: " + plan.region(backend));
+        }
+        assertThat(plan.region(4)).isEqualTo("eu");
+        assertThatThrownBy(() -> new DemoPlan(2, 8080, true))
+                .hasMessage("--nodes must be 3 to 9 with --regions, not 2");
+    }
 }
