@@ -113,6 +113,12 @@ final class HealthCommands {
                                         + (spare.asInt() == 1 ? "." : "s."));
             }
             terminal.print("");
+            JsonNode regions = status.path("regions");
+            if (!regions.isEmpty()) {
+                regions.forEach(region -> Kind.REGIONS.summarize((ObjectNode) region));
+                Kind.REGIONS.table().print(call, regions, Kind.REGIONS::isBad);
+                terminal.print("");
+            }
             if (!status.path("rollouts").isEmpty()) {
                 new Table("ROLLOUT=route from to share REQUESTS=canary/requests ERRORS=canary/errors detail")
                         .print(call, status.path("rollouts"));

@@ -3,6 +3,8 @@ package io.weir.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,6 +22,12 @@ enum Kind {
             "cluster",
             "members",
             "NODE=name region? role status reachable revision leader address | zone HEALTH-VIEW=healthView",
+            "name"),
+    REGIONS(
+            "region",
+            "cluster",
+            "regions",
+            "REGION=name state nodes reachable voters ROUND-TRIP=roundTrips CREDIT-LEFT=creditLeft?",
             "name"),
     ROUTES(
             "route",
@@ -208,6 +216,7 @@ enum Kind {
             case NODES ->
                 !item.path("reachable").asBoolean()
                         || !Json.text(item, "status").equals("up");
+            case REGIONS -> !Json.text(item, "state").equals("up");
             case UPSTREAMS ->
                 item.path("usable").asInt() == 0
                         || Json.list(item.path("endpoints")).stream().anyMatch(ENDPOINTS::isBad);
@@ -231,6 +240,7 @@ enum Kind {
     boolean hasHealth() {
         return EnumSet.of(
                         NODES,
+                        REGIONS,
                         UPSTREAMS,
                         ENDPOINTS,
                         CERTIFICATES,
@@ -291,6 +301,9 @@ enum Kind {
         if (total > items.size()) {
             call.terminal().note("warning: only " + items.size() + " of " + total + " " + plural() + " are listed");
         }
+        if (this == REGIONS) {
+            return items;
+        }
         for (JsonNode name : report.path("cutOff")) {
             ((ArrayNode) items)
                     .addObject()
@@ -312,6 +325,11 @@ enum Kind {
                         .put("status", "away")
                         .put("reachable", false);
             }
+            if (voter.has("region")) {
+                Json.list(items).stream()
+                        .filter(node -> Json.text(node, "name").equals(name))
+                        .forEach(node -> ((ObjectNode) node).putIfAbsent("region", voter.get("region")));
+            }
         }
         return items;
     }
@@ -331,8 +349,21 @@ enum Kind {
     }
 
     /** Adds the fields of the table that the API does not have. */
-    private void summarize(ObjectNode item) {
+    void summarize(ObjectNode item) {
         switch (this) {
+            case REGIONS ->
+                item.put(
+                                "roundTrips",
+                                item.path("roundTripMillis").properties().stream()
+                                        .map(trip -> trip.getKey() + " " + trip.getValue() + " ms")
+                                        .collect(Collectors.joining(", ")))
+                        .put(
+                                "creditLeft",
+                                Json.list(item.path("credit")).stream()
+                                        .map(credit -> Json.text(credit, "kind") + " " + Json.text(credit, "policy")
+                                                + " " + percent(credit.path("remaining")) + " of "
+                                                + percent(credit.path("held")))
+                                        .collect(Collectors.joining(", ")));
             case UPSTREAMS ->
                 item.put("total", item.path("endpoints").size())
                         .put(
@@ -372,5 +403,13 @@ enum Kind {
             }
             default -> {}
         }
+    }
+
+    private static String percent(JsonNode fraction) {
+        return BigDecimal.valueOf(100 * fraction.asDouble())
+                        .round(new MathContext(3))
+                        .stripTrailingZeros()
+                        .toPlainString()
+                + "%";
     }
 }

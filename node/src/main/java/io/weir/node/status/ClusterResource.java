@@ -10,6 +10,7 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.health.HealthService;
 import io.weir.node.log.Removal;
+import io.weir.node.state.NodeCalls;
 import io.weir.protocol.admin.ClusterReport;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,8 +30,10 @@ public final class ClusterResource implements AdminExtension {
 
     private final AdminServices ports;
     private final HealthService health;
+    private final NodeCalls calls;
 
-    public ClusterResource(AdminServices ports, HealthService health) {
+    public ClusterResource(AdminServices ports, HealthService health, NodeCalls calls) {
+        this.calls = calls;
         this.ports = ports;
         this.health = health;
     }
@@ -54,6 +57,10 @@ public final class ClusterResource implements AdminExtension {
     CompletionStage<ClusterReport> report() {
         CompletionStage<List<ClusterReport.Voter>> voters = ports.cluster().voters();
         CompletionStage<List<String>> cutOff = ports.cluster().cutOff();
+        CompletionStage<Map<String, RegionFigures>> regional = ports.cluster().members().stream()
+                        .allMatch(member -> member.region().isEmpty())
+                ? CompletableFuture.completedFuture(Map.of())
+                : RegionFigures.ofAll(calls);
         // Members that do not reply in time are listed without a revision.
         return ports.config()
                 .revisions()
@@ -61,8 +68,8 @@ public final class ClusterResource implements AdminExtension {
                 .toCompletableFuture()
                 .completeOnTimeout(Map.of(), REVISIONS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Map.of())
-                .thenCompose(
-                        revisions -> cutOff.thenCombine(voters, (names, voting) -> report(revisions, names, voting)));
+                .thenCompose(revisions -> regional.thenCompose(figures ->
+                        cutOff.thenCombine(voters, (names, voting) -> report(revisions, names, voting, figures))));
     }
 
     /** A permanently lost machine never replies, so an operator must confirm that no node runs there. */
@@ -100,30 +107,39 @@ public final class ClusterResource implements AdminExtension {
                 .anyMatch(member -> member.name().equals(name) && !member.core() && member.reachable());
     }
 
-    ClusterReport report(Map<String, Long> reported, List<String> cutOff, List<ClusterReport.Voter> voters) {
+    ClusterReport report(
+            Map<String, Long> reported,
+            List<String> cutOff,
+            List<ClusterReport.Voter> voters,
+            Map<String, RegionFigures> figures) {
         List<ClusterView.Node> members = ports.cluster().members();
         Map<String, Long> revisions = new HashMap<>(reported);
         Map<String, String> views = new HashMap<>(health.viewHashes());
+        figures.forEach((node, own) -> views.put(node, own.healthView()));
         revisions.put(ports.node().name(), ports.config().live().revision());
         views.put(ports.node().name(), health.viewHash());
         Set<@Nullable Object> knownRevisions = new HashSet<>();
-        Set<@Nullable Object> knownViews = new HashSet<>();
+        Map<String, Set<@Nullable Object>> knownViews = new HashMap<>();
         for (ClusterView.Node member : members) {
             knownRevisions.add(revisions.get(member.name()));
-            knownViews.add(views.get(member.name()));
+            knownViews
+                    .computeIfAbsent(member.region(), region -> new HashSet<>())
+                    .add(views.get(member.name()));
         }
+        boolean isolated = ports.cluster().isolated();
+        List<ClusterReport.Member> listed = members.stream()
+                .map(member -> member(member, revisions.get(member.name()), views.get(member.name())))
+                .toList();
         return new ClusterReport(
                 members.stream()
                         .filter(ClusterView.Node::leader)
                         .map(ClusterView.Node::name)
                         .findFirst()
                         .orElse(""),
-                ports.cluster().isolated(),
+                isolated,
                 agreed(knownRevisions),
-                agreed(knownViews),
-                members.stream()
-                        .map(member -> member(member, revisions.get(member.name()), views.get(member.name())))
-                        .toList(),
+                !knownViews.isEmpty() && knownViews.values().stream().allMatch(ClusterResource::agreed),
+                listed,
                 cutOff,
                 ports.cluster().lost().entrySet().stream()
                         .filter(node -> !cutOff.contains(node.getKey()))
@@ -131,7 +147,8 @@ public final class ClusterResource implements AdminExtension {
                         .map(node -> new ClusterReport.Lost(
                                 node.getKey(), node.getValue().toString()))
                         .toList(),
-                voters);
+                voters,
+                Regions.of(listed, voters, isolated, figures));
     }
 
     private static boolean agreed(Set<@Nullable Object> known) {
@@ -150,6 +167,7 @@ public final class ClusterResource implements AdminExtension {
                 node.leader(),
                 revision,
                 healthView,
-                node.zone().isEmpty() ? null : node.zone());
+                node.zone().isEmpty() ? null : node.zone(),
+                node.region().isEmpty() ? null : node.region());
     }
 }

@@ -105,7 +105,11 @@ final class Findings {
                 found.add(ofNode(Finding.WARNING, name, "away: it " + stillVotes(name)));
             }
         }
-        ofZones(cluster.members()).ifPresent(found::add);
+        // The loss of a zone is no worse than that of its region, and zones of two regions may have one name.
+        if (cluster.regions().size() < 2) {
+            ofZones(cluster.members()).ifPresent(found::add);
+        }
+        found.addAll(RegionFindings.of(cluster));
         return found;
     }
 

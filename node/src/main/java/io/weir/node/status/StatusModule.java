@@ -55,6 +55,10 @@ public final class StatusModule implements NodeModule {
                 () -> ProcessMemory.read(dataPlane.resources().maxBufferBytes()),
                 InstantSource.system(),
                 node.blocking());
+        RegionFigures.serve(node.system(), node.calls(), node.get(HealthService.class));
+        if (!node.settings().region().isEmpty()) {
+            RegionFigures.registerMetrics(node.system(), node.settings().region(), node.metrics());
+        }
         node.provide(
                 Sources.class,
                 new Sources(
@@ -69,12 +73,14 @@ public final class StatusModule implements NodeModule {
         Sources sources = admin.get(Sources.class);
         HealthService health = admin.get(HealthService.class);
         Snapshots snapshots = admin.get(Snapshots.class);
-        admin.add(new ClusterResource(admin.ports(), health));
+        ClusterResource cluster = new ClusterResource(admin.ports(), health, admin.get(NodeCalls.class));
+        admin.add(cluster);
         admin.add(new LoadResource(
                 admin.get(NodeCalls.class), admin.get(RecentRequests.class), sources.held(), sources.log()));
         admin.add(new StatusResource(
                 admin.get(ClusterUsage.class),
                 health,
+                cluster,
                 admin.status(),
                 sources.figures(),
                 admin.get(ClusterRollouts.class)::report,

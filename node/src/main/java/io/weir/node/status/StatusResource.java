@@ -53,6 +53,7 @@ public final class StatusResource implements AdminExtension {
     private final InstantSource clock;
     private final ClusterUsage usage;
     private final HealthService health;
+    private final ClusterResource nodes;
     private final StatusChecks ofModules;
     private CompletableFuture<List<ConfigService.Revision>> history = CompletableFuture.completedFuture(List.of());
 
@@ -64,6 +65,7 @@ public final class StatusResource implements AdminExtension {
     public StatusResource(
             ClusterUsage usage,
             HealthService health,
+            ClusterResource nodes,
             StatusChecks ofModules,
             Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
             Supplier<CompletionStage<RolloutsReport>> rollouts,
@@ -74,6 +76,7 @@ public final class StatusResource implements AdminExtension {
         this.clock = clock;
         this.usage = usage;
         this.health = health;
+        this.nodes = nodes;
         this.ofModules = ofModules;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
         checks.put("endpoints", new Part<>(() -> usage.stored(
@@ -85,7 +88,7 @@ public final class StatusResource implements AdminExtension {
 
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
-        Part<ClusterReport> cluster = new Part<>(new ClusterResource(ports, health)::report);
+        Part<ClusterReport> cluster = new Part<>(nodes::report);
         checks.put("history", new Part<>(() -> history(ports.config())
                 .thenApply(all -> RevisionFindings.ofRollback(all, clock.instant()).stream()
                         .toList())));
@@ -161,8 +164,7 @@ public final class StatusResource implements AdminExtension {
     private StatusReport report(AdminServices ports, Part<ClusterReport> cluster) {
         String self = ports.node().name();
         long revision = ports.config().live().revision();
-        ClusterReport members = cluster.latest.orElseGet(
-                () -> new ClusterResource(ports, health).report(Map.of(), List.of(), List.of()));
+        ClusterReport members = cluster.latest.orElseGet(() -> nodes.report(Map.of(), List.of(), List.of(), Map.of()));
         List<Finding> problems =
                 new ArrayList<>(Findings.ofCluster(members, ports.cluster().lost()));
         if (!ports.config().failure().isEmpty()) {
@@ -176,6 +178,9 @@ public final class StatusResource implements AdminExtension {
                 rollouts.latest.map(RolloutsReport::rollouts).orElse(List.of());
         problems.addAll(Findings.ofRollouts(known, clock.instant()));
         problems.addAll(ofModules.readQuick());
+        if (!members.regions().isEmpty() && !members.isolated()) {
+            problems.addAll(RegionFindings.ofEndpoints(members.regions(), health.endpoints()));
+        }
         checks.forEach((name, part) -> problems.addAll(part.latest.orElseGet(
                 () -> List.of(Findings.ofNode(Finding.WARNING, self, "cannot read the " + name + " now")))));
         problems.sort(Comparator.comparing(Finding::severity)
@@ -192,7 +197,8 @@ public final class StatusResource implements AdminExtension {
                 known.stream()
                         .filter(rollout -> rollout.state().equals("running"))
                         .toList(),
-                Findings.survivedFailures(members).orElse(null));
+                Findings.survivedFailures(members).orElse(null),
+                members.regions());
     }
 
     /** The last whole minute and the current one. */

@@ -35,7 +35,7 @@ class GuidesTest {
             Pattern.compile("(?s)[Ss]ave this (?:one )?as `([\\w.-]+)`:\n\n```[^\n]*\n(.*?)```|```console\n.*?```");
 
     /** Those of the demo. */
-    private static final Pattern PORT = Pattern.compile("\\b(8[0-2]8[0-2]|8443|910[12])\\b");
+    private static final Pattern PORT = Pattern.compile("\\b(8[0-2]8[0-2]|8443|910[1-3])\\b");
 
     private static final int USUAL_BASE = 8080;
     private static final String END_OF_STEP = "-- end of step --\n";

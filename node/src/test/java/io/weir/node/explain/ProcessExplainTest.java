@@ -200,8 +200,11 @@ class ProcessExplainTest {
                     () -> cluster.delete(1, path), () -> cluster.send(1, "PUT", path + "?ttl=1s", ""))) {
                 Await.until(
                         () -> "both nodes confirm",
-                        () -> cluster.send(0, "PUT", path + "?ttl=1h", "").statusCode() == 200);
+                        () -> cluster.send(0, "PUT", path + "?ttl=1h&region=eu", "")
+                                        .statusCode()
+                                == 200);
                 assertThat(get(0, "/pool").body() + get(1, "/pool").body()).isEqualTo("addedadded");
+                assertThat(cluster.get(1, "/v1/registrations")).contains("\"zone\":\"\",\"region\":\"eu\"");
                 Await.until(() -> "it is listed", () -> cluster.get(1, "/v1/upstreams")
                         .contains(added.address()));
                 end.run();

@@ -221,7 +221,8 @@ class StatusResourceTest {
                 .map(state -> new ClusterReport.Voter(
                         "n", !state.equals("away"), false, state.equals("full") ? Voters.CANNOT_WRITE + "full" : ""))
                 .toList();
-        ClusterReport cluster = new ClusterReport("", false, true, true, List.of(), List.of(), List.of(), voters);
+        ClusterReport cluster =
+                new ClusterReport("", false, true, true, List.of(), List.of(), List.of(), voters, List.of());
 
         assertThat(Findings.survivedFailures(cluster)).isEqualTo(Optional.ofNullable(failures));
     }
@@ -238,9 +239,10 @@ class StatusResourceTest {
         List<ClusterReport.Member> members = Stream.of(nodes.split(" "))
                 .map(node -> node.split(":"))
                 .map(node -> new ClusterReport.Member(
-                        "n", "", node[0], "up", true, false, false, 1L, null, node.length > 1 ? node[1] : null))
+                        "n", "", node[0], "up", true, false, false, 1L, null, node.length > 1 ? node[1] : null, null))
                 .toList();
-        ClusterReport cluster = new ClusterReport("", false, true, true, members, List.of(), List.of(), List.of());
+        ClusterReport cluster =
+                new ClusterReport("", false, true, true, members, List.of(), List.of(), List.of(), List.of());
 
         assertThat(Findings.ofCluster(cluster, Map.of()))
                 .map(finding -> finding.kind() + " " + finding.name())
@@ -255,11 +257,11 @@ class StatusResourceTest {
                 false,
                 true,
                 List.of(
-                        new ClusterReport.Member("a", "", "core", "up", true, true, true, 2L, null, null),
-                        new ClusterReport.Member("b", "", "core", "up", false, false, false, null, null, null),
-                        new ClusterReport.Member("c", "", "core", "up", true, false, false, 1L, null, null),
-                        new ClusterReport.Member("d", "", "core", "up", true, false, false, 2L, null, null),
-                        new ClusterReport.Member("g", "", "core", "up", true, false, false, null, null, null)),
+                        new ClusterReport.Member("a", "", "core", "up", true, true, true, 2L, null, null, null),
+                        new ClusterReport.Member("b", "", "core", "up", false, false, false, null, null, null, null),
+                        new ClusterReport.Member("c", "", "core", "up", true, false, false, 1L, null, null, null),
+                        new ClusterReport.Member("d", "", "core", "up", true, false, false, 2L, null, null, null),
+                        new ClusterReport.Member("g", "", "core", "up", true, false, false, null, null, null, null)),
                 List.of("e"),
                 List.of(),
                 List.of(
@@ -267,7 +269,8 @@ class StatusResourceTest {
                         new ClusterReport.Voter("b", false, false, ""),
                         new ClusterReport.Voter("d", true, false, "cannot write the log: No space left on device"),
                         new ClusterReport.Voter("f", false, false, ""),
-                        new ClusterReport.Voter("h", false, false, "")));
+                        new ClusterReport.Voter("h", false, false, "")),
+                List.of());
         assertThat(Findings.ofCluster(cluster, Map.of("e", NOW, "f", NOW)))
                 .map(finding -> finding.name() + " " + finding.text().split(":", 2)[0])
                 .containsExactly(

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param isolated this node cannot reach a majority; it serves traffic but rejects changes
  * @param revisionAgreed all members report the same live revision
  * @param cutOff nodes removed as unreachable, which may still be serving
- * @param healthAgreed all members report the same endpoint health
+ * @param healthAgreed all members of each region report the same endpoint health
  * @param lost nodes that stopped replying and were removed, unless they are in {@code cutOff}
  * @param voters those of the replicated log; empty if no voter replies
+ * @param regions absent unless every member has a region
  */
 public record ClusterReport(
         String leader,
@@ -25,7 +26,8 @@ public record ClusterReport(
         List<Member> members,
         List<String> cutOff,
         List<Lost> lost,
-        List<Voter> voters) {
+        List<Voter> voters,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RegionReport> regions) {
     public ClusterReport {
         cutOff = List.copyOf(cutOff);
         members = List.copyOf(members);
@@ -58,6 +60,7 @@ public record ClusterReport(
      * @param revision its live revision; absent if it did not reply
      * @param healthView a 16-digit hex hash of its endpoint health; absent if not reported
      * @param zone absent if it has none
+     * @param region absent if it has none
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Member(
@@ -70,5 +73,6 @@ public record ClusterReport(
             boolean leader,
             @Nullable Long revision,
             @Nullable String healthView,
-            @Nullable String zone) {}
+            @Nullable String zone,
+            @Nullable String region) {}
 }

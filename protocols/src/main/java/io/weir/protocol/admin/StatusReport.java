@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastMinute null if usage cannot be read now
  * @param rollouts those that are running
  * @param survivesFailures how many more core nodes may fail before the majority ends; null without a majority
+ * @param regions absent unless every member has a region
  */
 public record StatusReport(
         String node,
@@ -20,10 +21,11 @@ public record StatusReport(
         List<Finding> problems,
         @Nullable LastMinute lastMinute,
         List<RolloutsReport.Rollout> rollouts,
-        @Nullable Integer survivesFailures) {
+        @Nullable Integer survivesFailures,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RegionReport> regions) {
     /**
      * @param severity {@code critical} or {@code warning}
-     * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code node}, {@code zone}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout}, {@code budget}, {@code model} or {@code error}
+     * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code node}, {@code zone}, {@code region}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout}, {@code budget}, {@code model} or {@code error}
      * @param name of the object; for an error, of its route
      * @param text {@code STATE} or {@code STATE: REASON}, worded to follow the name
      * @param since RFC 3339; empty if unknown

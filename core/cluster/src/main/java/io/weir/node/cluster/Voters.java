@@ -136,6 +136,14 @@ public final class Voters implements Extension {
             double away = Collections.frequency(all, false);
             return all.isEmpty() ? Map.of() : Map.of("present", all.size() - away, "away", away);
         });
+        metrics.gauges("weir.region.voters", "Voters of each region that are present", "region", () -> {
+            View now = view();
+            return now.regions().entrySet().stream()
+                    .collect(Collectors.toMap(
+                            Map.Entry::getValue,
+                            voter -> now.present().getOrDefault(voter.getKey(), false) ? 1.0 : 0.0,
+                            Double::sum));
+        });
         metrics.gauge(
                 "weir.log.index",
                 "The last change of the log that this node has applied",

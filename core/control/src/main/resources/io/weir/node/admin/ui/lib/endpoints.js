@@ -9,8 +9,9 @@ import { ABANDONED, awaiting, errorsColumn, figuresBy, latency, P99, REQUESTS, t
 const MAX_SPARKLINES = 200;
 
 /** The probes' view, and what /v1/status has found in the traffic: hanging, failing or slow. */
-function health(upstream, { endpoint, usable, draining, reduced, reasons }, status) {
+function health(upstream, { endpoint, usable, draining, reduced, reasons, outOfReach }, status) {
   const finding = status?.problems.find(({ kind, name }) => kind === 'endpoint' && name === `${upstream}/${endpoint}`);
+  if (outOfReach) return { state: 'Out of reach', reasons };
   if (!usable) return { state: 'Down', tone: 'critical', reasons };
   if (draining) return { state: 'Draining', tone: 'warning', reasons };
   if (finding) {
@@ -25,7 +26,9 @@ export const endpointsOf = ({ name, endpoints }, status) => endpoints.map((one) 
 export const useUpstreams = (status) => useData(() => get('upstreams'), [], 3, JSON.stringify([status?.revision, status?.problems.map(({ name }) => name)]));
 
 /** A badge for all endpoints of an upstream. */
-export function Summary({ endpoints }) {
+export function Summary({ endpoints: all }) {
+  const endpoints = all.filter(({ outOfReach }) => !outOfReach);
+  if (all.length > 0 && endpoints.length === 0) return html`<${Badge}>Out of reach<//>`;
   const unhealthy = endpoints.filter(({ tone }) => tone !== 'good');
   if (!endpoints.some(({ usable }) => usable)) return html`<${Badge} tone="critical">${endpoints.length ? 'All down' : 'No endpoints'}<//>`;
   return html`<${Badge} tone=${unhealthy.length ? 'warning' : 'good'}>${endpoints.length - unhealthy.length} of ${endpoints.length} healthy<//>`;
@@ -73,7 +76,7 @@ export function useEndpointTable({ usage, user, reload }) {
   };
   const figures = figuresBy(usage.totals);
   const columns = [
-    { title: 'Endpoint', cell: (row) => html`<${Code} text=${row.endpoint} /><small class="unbroken">${row.weight != null && `weight ${row.weight}, ${row.inFlight} in flight`}</small>` },
+    { title: 'Endpoint', cell: (row) => html`<${Code} text=${row.endpoint} /><small class="unbroken">${row.region && `${row.region}, `}${row.weight != null && `weight ${row.weight}, ${row.inFlight} in flight`}</small>` },
     { title: 'Health', cell: (row) => html`<${Badge} tone=${row.tone}>${row.state}<//>${row.reasons.map((text) => html`<small>${text}</small>`)}
       ${row.figures.requests > 0 && html`<small class="phone">${format.share(row.figures.errors, row.figures.requests)} errors, p99 ${latency(row.figures)}</small>`}` },
     ...[

@@ -19,6 +19,7 @@ const TARGETS = {
   upstream: ({ name }) => ['Show upstream', link('upstreams', RECENT, name)],
   endpoint: (problem) => ['Show upstream', link('upstreams', RECENT, upstreamOf(problem))],
   node: () => ['Show nodes', link('nodes')],
+  region: () => ['Show regions', link('nodes')],
   webhook: ({ name }) => ['Show receiver', link('events', {}, name)],
   backup: () => ['Show backups', link('backups')],
   budget: () => ['Show budgets', link('budgets')],
@@ -55,7 +56,7 @@ const isHere = (href) => href.split('?')[0] === location.hash.split('?')[0];
 
 const Items = ({ problems }) => html`<ul class="problems">${problems.map((problem, index) => {
   const [label, href] = TARGETS[problem.kind]?.(problem) ?? [];
-  return html`<li key=${problem.kind + problem.name + (problem.kind === 'revision' || problem.kind === 'model' ? index : problem.id)}>
+  return html`<li key=${problem.kind + problem.name + (['revision', 'model', 'region', 'upstream'].includes(problem.kind) ? index : problem.id)}>
     <${Badge} tone=${!problem.stopped && problem.severity}>${problem.stopped ? 'Stopped' : format.capital(problem.severity)}<//>
     <p class="wrap"><${Sentence} problem=${problem} /></p>
     ${href && !isHere(href) && html`<a href=${href}>${label}</a>`}

@@ -3,6 +3,7 @@ import { html, useRef, useState } from '../vendor/preact.js';
 import { get, may, path, send, useData } from '../lib/api.js';
 import { Badge, Card, Dialog, Failure, Form, Heading, Loaded, Meter, Table } from '../lib/components.js';
 import * as format from '../lib/format.js';
+import { Regions, RegionState } from '../lib/regions.js';
 
 const CHECKS = { ports: 'Ports', clock: 'Clock', dns: 'DNS', 'cluster-tls': 'TLS', files: 'Files', disk: 'Disk', memory: 'Memory' };
 const LOAD_SAMPLES = 5;
@@ -30,7 +31,7 @@ const pauses = (load) => (load.pauses === 0 ? 'No GC pause in the last minute'
 
 const Tile = ({ node }) => html`<li class="node is-${toneOf(node)}">
   <div class="row spread"><b class="wrap">${node.name}</b><${State} node=${node} /></div>
-  <small>${node.gone ?? ([node.self && 'this node', node.leader && 'leader'].filter(Boolean).join(', ') || node.address)}</small>
+  <small>${node.gone ?? ([node.region && node.role, node.self && 'this node', node.leader && 'leader'].filter(Boolean).join(', ') || node.address)}</small>
   ${node.load && html`
     <p><span class="rate">${node.load.cpu == null ? '…' : format.rate(node.load.perSecond)}</span> <span class="muted">requests/s</span></p>
     <div class="row spread"><small>CPU</small>${node.load.cpu == null ? '…' : html`<${Meter} label="CPU of ${node.name}" value=${node.load.cpu} />`}</div>
@@ -50,6 +51,17 @@ function Picture({ nodes }) {
     ${tier('core', 'Core nodes', 'they decide changes by majority, own the limits and serve traffic')}
     ${tier('edge', 'Edge nodes', 'they serve traffic and follow the core')}
     ${tier(undefined, 'Cut off', 'removed as unreachable')}
+  </div>`;
+}
+
+function RegionalPicture({ nodes, regions }) {
+  const group = (title, members) => members.length > 0 && html`<section class="tier">
+    <h2>${title}</h2>
+    <ul>${members.map((node) => html`<${Tile} key=${node.name} node=${node} />`)}</ul>
+  </section>`;
+  return html`<div class="card cluster regions">
+    ${regions.map((region) => group(html`${region.name} <${RegionState} region=${region} />`, nodes.filter((node) => node.region === region.name)))}
+    ${group('Removed as unreachable', nodes.filter((node) => !node.region))}
   </div>`;
 }
 
@@ -85,14 +97,14 @@ function View({ status, user }) {
     ...lost.map(({ name, since }) => ({ name, role: 'core', status: 'lost', gone: `since ${format.time(since)}` })),
     ...voters.filter(({ name }) => !cutOff.includes(name) && ![...members, ...lost].some((node) => node.name === name))
       .map(({ name }) => ({ name, role: 'core', status: 'away', gone: 'still counts as a voter' })),
-  ];
+  ].map((node) => ({ region: voters.find(({ name }) => name === node.name)?.region, ...node }));
   const result = (node, name) => {
     const own = checks.filter((check) => check.node === node.name && check.check === name);
     const worst = ['critical', 'warning', 'ok'].find((level) => own.some((check) => check.status === level));
     return worst && html`<span title=${own.map((check) => check.detail).join('\n')}>${worst === 'ok' ? html`<span class="muted">✓</span>` : html`<${Badge} tone=${worst}>!<//>`}</span>`;
   };
   const columns = [
-    { title: 'Node', cell: (node) => html`<b>${node.name}</b><small>${node.gone ?? `${node.role}, ${node.address}`}</small>` },
+    { title: 'Node', cell: (node) => html`<b>${node.name}</b><small>${node.gone ?? [node.region, node.role, node.address].filter(Boolean).join(', ')}</small>` },
     { title: 'State', cell: (node) => html`<${State} node=${node} />
       ${node.gone && may(user, 'operator') && html`<button class="quiet" onClick=${() => setDeleting(node.name)}>Delete</button>`}` },
     { title: 'Version', cell: (node) => node.load?.version ?? format.NONE },
@@ -103,7 +115,7 @@ function View({ status, user }) {
   ];
   return html`
     <${Heading} title="Nodes" note=${status && `As seen by ${status.node}`} />
-    ${status?.problems.filter(({ kind }) => kind === 'node').map(({ severity, name, text }) => html`<p class="notice ${severity}"><b>${name}</b>: ${text}</p>`)}
+    ${status?.problems.filter(({ kind }) => kind === 'node' || kind === 'region').map(({ severity, name, text }) => html`<p class="notice ${severity}"><b>${name}</b>: ${text}</p>`)}
     <${Failure} error=${diagnostics.error} />
     ${deleting && html`<${Dialog} title="Delete ${deleting}" onClose=${() => setDeleting()}>
       <${Form} button="Delete node" onSubmit=${remove}>
@@ -111,7 +123,8 @@ function View({ status, user }) {
       <//>
     <//>`}
     <${Loaded} result=${cluster}>${(report) => html`
-      <${Picture} nodes=${nodesOf(report)} />
+      <${report.regions ? RegionalPicture : Picture} nodes=${nodesOf(report)} regions=${report.regions} />
+      <${Regions} regions=${report.regions} />
       <${Card} title="Members and checks">
         <${Table} label="Members" rows=${nodesOf(report)} rowKey=${(node) => node.name} columns=${columns} />
         ${failed.map((check) => html`<p class="notice foot ${check.status}"><b>${check.node}, ${CHECKS[check.check] ?? check.check}</b>: ${check.detail}</p>`)}

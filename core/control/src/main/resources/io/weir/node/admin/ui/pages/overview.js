@@ -3,6 +3,7 @@ import { Heading, Loaded, Stat } from '../lib/components.js';
 import * as format from '../lib/format.js';
 import { periodOf, PeriodPicker } from '../lib/period.js';
 import { Problems } from '../lib/problems.js';
+import { Regions } from '../lib/regions.js';
 import { Rollout } from '../lib/rollout.js';
 import { alarm, latency, Top, TrafficCharts, useSeries } from '../lib/traffic.js';
 
@@ -28,7 +29,8 @@ function View({ status, query, user }) {
     <${Loaded} result=${{ data: status }}>${() => html`
       <${Problems} status=${status} all=${query.problems === 'all'} />
       ${status.rollouts?.map((rollout) => html`<${Rollout} key=${rollout.route} rollout=${rollout} user=${user} />`)}
-      <${Rates} ...${{ status, period }} total=${series.data?.total} />`}
+      <${Rates} ...${{ status, period }} total=${series.data?.total} />
+      <${Regions} regions=${status.regions} />`}
     <//>
     <${Loaded} result=${series}>${(report) => html`<${TrafficCharts} step=${period.step} ...${{ report, status }} />`}<//>
     <div class="grid"><${Top} by="route" period=${period} /><${Top} by="consumer" period=${period} /></div>`;

@@ -16,7 +16,7 @@ const PERIODS = ['5m', '15m', '1h', '6h'];
 const COLORS = ['teal', 'violet', 'slate', 'blue', 'pink'];
 
 const rowKey = (row) => `${row.upstream} ${row.endpoint}`;
-const needsAttention = (row) => row.tone !== 'good';
+const needsAttention = (row) => row.tone !== 'good' && !row.outOfReach;
 
 function Upstreams({ query, status, user }) {
   const result = useUpstreams(status);

@@ -7,7 +7,8 @@ import * as format from '../lib/format.js';
 import { date, month, NO_ZOOM, periodOf, PERIODS, STEP_MILLIS, Zoomed } from '../lib/period.js';
 import { alarm, countColumn, DENIED, errorsColumn, Gaps, latency, P99, REQUESTS, TrafficCharts, useSeries } from '../lib/traffic.js';
 
-const DIMENSIONS = { route: 'Route', api: 'API', version: 'Version', consumer: 'Consumer', key: 'Key', upstream: 'Upstream', method: 'Method', status: 'Status', outcome: 'Outcome' };
+const WITHOUT_REGIONS = { route: 'Route', api: 'API', version: 'Version', consumer: 'Consumer', key: 'Key', upstream: 'Upstream', method: 'Method', status: 'Status', outcome: 'Outcome' };
+const DIMENSIONS = { ...WITHOUT_REGIONS, region: 'Region' };
 const GROUPINGS = { version: 'api,version', key: 'consumer,key' };
 const LONG_PERIODS = { '365d': 'Last 365 days', month: 'This month', 'last-month': 'Last month', days: 'Choose days…' };
 const ALL_PERIODS = { ...Object.fromEntries(Object.entries(PERIODS).map(([name, text]) => [name, `Last ${text}`])), ...LONG_PERIODS };
@@ -100,7 +101,7 @@ function View({ query, status }) {
       <${Gaps} report=${report} />
       <${Totals} report=${report} />
       <${TrafficCharts} ...${{ report, step, filters, status }} />
-      <${Card} title="Breakdown" aside=${html`<${Tabs} label="Group by" name="by" value=${by} options=${DIMENSIONS} />`}>
+      <${Card} title="Breakdown" aside=${html`<${Tabs} label="Group by" name="by" value=${by} options=${by === 'region' || status?.members.some(({ region }) => region) ? DIMENSIONS : WITHOUT_REGIONS} />`}>
         <${Loaded} result=${rows}>${(data) => html`<${Breakdown} report=${data} ...${{ by, filters, sort }} />`}<//>
       <//>`}
     <//>`;
