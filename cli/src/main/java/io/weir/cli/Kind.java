@@ -361,8 +361,8 @@ enum Kind {
                                 "creditLeft",
                                 Json.list(item.path("credit")).stream()
                                         .map(credit -> Json.text(credit, "kind") + " " + Json.text(credit, "policy")
-                                                + " " + percent(credit.path("remaining")) + " of "
-                                                + percent(credit.path("held")))
+                                                + " " + percent(credit.path("remaining")) + " ("
+                                                + percent(credit.path("held")) + " held)")
                                         .collect(Collectors.joining(", ")));
             case UPSTREAMS ->
                 item.put("total", item.path("endpoints").size())

@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * @param healthView other regions do not get it with the health reports
  */
-record RegionFigures(Map<String, Long> roundTripMillis, List<Credit> credit, String healthView) {
+public record RegionFigures(Map<String, Long> roundTripMillis, List<Credit> credit, String healthView) {
     private static final NodeCalls.Topic<Boolean, RegionFigures> TOPIC =
             new NodeCalls.Topic<>("region", Boolean.class, RegionFigures.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -42,7 +42,7 @@ record RegionFigures(Map<String, Long> roundTripMillis, List<Credit> credit, Str
         return calls.callAll(TOPIC, true, TIMEOUT).thenApply(NodeCalls.Replies::byNode);
     }
 
-    static void registerMetrics(ActorSystem<?> system, String region, Metrics metrics) {
+    public static void registerMetrics(ActorSystem<?> system, String region, Metrics metrics) {
         metrics.gauges("weir.region.info", "1 for this node's region", "region", () -> Map.of(region, 1.0));
         metrics.gauges("weir.region.nodes", "Reachable members of each region", "region", () -> {
             Members members = Members.of(system);

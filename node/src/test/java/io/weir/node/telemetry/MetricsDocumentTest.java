@@ -32,6 +32,7 @@ import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
+import io.weir.node.status.RegionFigures;
 import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.PeriodicWork;
@@ -93,6 +94,7 @@ class MetricsDocumentTest {
                             InstantSource.system())
                     .registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
+            RegionFigures.registerMetrics(system, "eu", metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
             new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system()).registerMetrics(metrics);
             new ClusterConcurrency(system).registerMetrics(metrics);

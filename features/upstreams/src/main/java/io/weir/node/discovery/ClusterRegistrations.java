@@ -3,6 +3,7 @@ package io.weir.node.discovery;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
 import io.weir.node.cluster.ExpiredEntries;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.HostResolver;
@@ -37,18 +38,26 @@ public final class ClusterRegistrations implements RegistrationService {
     /** Bounds the effect of a clock that is set. */
     private static final Duration MAX_SLEEP = Duration.ofMinutes(1);
 
+    /** The endpoints of one upstream are assumed to renew within this time of each other. */
+    private static final Duration RENEWAL_SPREAD = Duration.ofMinutes(1);
+
+    private final ActorSystem<?> system;
     private final Map<String, Registration> known = new ConcurrentSkipListMap<>();
     private final Snapshots snapshots;
     private final InstantSource clock;
+    private final Instant started;
 
     private final SharedEntries entries;
     private final OnDemandTask timer;
     private volatile Map<String, List<Endpoint>> live = Map.of();
+    private volatile boolean hasCaughtUp;
 
     /** Call before the node joins. */
     public ClusterRegistrations(ActorSystem<?> system, Snapshots snapshots, InstantSource clock) {
         this.snapshots = snapshots;
         this.clock = clock;
+        this.system = system;
+        started = clock.instant();
         timer = Periodic.onDemand(system, "registrations", TICK, this::tick);
 
         synchronized (this) { // the listener must not run before the field is set
@@ -90,6 +99,9 @@ public final class ClusterRegistrations implements RegistrationService {
         }
         Instant now = clock.instant();
         boolean alone = !caughtUp();
+        if (!alone) {
+            hasCaughtUp = true;
+        }
         apply();
         Instant next = known.values().stream()
                 .map(Registration::expires)
@@ -130,7 +142,7 @@ public final class ClusterRegistrations implements RegistrationService {
     }
 
     public CompletionStage<Void> whenCaughtUp() {
-        return entries.whenCaughtUp();
+        return entries.whenCaughtUp().thenRun(this::apply);
     }
 
     public List<Endpoint> of(String upstream) {
@@ -140,11 +152,27 @@ public final class ClusterRegistrations implements RegistrationService {
     @Override
     public List<Registration> all() {
         Instant now = clock.instant();
+        if (!hasCaughtUp && Members.of(system).isCutOffRegion()) {
+            return lastRenewed(known.values(), started);
+        }
         // Nothing expires on a node that may have missed renewals.
         boolean alone = !live.isEmpty() && !caughtUp();
         return known.values().stream()
                 .filter(one -> one.expires().isAfter(now)
                         || alone && of(one.upstream()).contains(one.endpoint()))
+                .toList();
+    }
+
+    /** For a node that starts while its region is cut off. No renewal could be stored since the cut, whose time is not known. */
+    static List<Registration> lastRenewed(Collection<Registration> stored, Instant now) {
+        Map<String, Instant> lastExpiry = stored.stream()
+                .filter(one -> !one.expires().isAfter(now))
+                .collect(Collectors.toMap(
+                        Registration::upstream,
+                        Registration::expires,
+                        BinaryOperator.maxBy(Comparator.<Instant>naturalOrder())));
+        return stored.stream()
+                .filter(one -> one.expires().plus(RENEWAL_SPREAD).isAfter(lastExpiry.getOrDefault(one.upstream(), now)))
                 .toList();
     }
 

@@ -21,7 +21,7 @@ export function Regions({ regions }) {
         <small>${region.reachable} of ${format.plural(region.nodes, 'node')}</small>` },
       { title: 'Voters', wide: true, cell: ({ voters }) => voters.join(', ') || format.NONE },
       { title: 'Round trip', cell: ({ roundTripMillis }) => lines(Object.entries(roundTripMillis), ([to, millis]) => html`<span class="unbroken">${millis} ms</span> <span class="muted">to ${to}</span>`) },
-      hasCredit && { title: 'Credit left', number: true, cell: ({ credit }) => lines(credit, (one) => html`${percent(one.remaining)} of ${percent(one.held)}<small>${one.kind} ${format.shorten(one.policy)}</small>`) },
+      hasCredit && { title: 'Credit left', number: true, cell: ({ credit }) => lines(credit, (one) => html`${percent(one.remaining)} <span class="muted">(${percent(one.held)} held)</span><small>${one.kind} ${format.shorten(one.policy)}</small>`) },
     ]} />
     ${hasCredit && html`<small class="foot">A region that is cut off serves from its credit. The figures are shares of one key's quota or budget, for the key that has the least left.</small>`}
   <//>`;
