@@ -20,7 +20,7 @@ final class ResourceCommands {
     private static final String KINDS =
             """
 
-            Kinds: nodes, routes, upstreams, endpoints, consumers, policies, limits, budgets, queues, listeners, apis, versions,
+            Kinds: nodes, regions, routes, upstreams, endpoints, consumers, policies, limits, budgets, queues, listeners, apis, versions,
             certificates, sessions, registrations, rollouts, revocations, tokens, maintenance, caches, errors, alerts, plans, webhooks, backups, parts,
             bills, signing-keys, revisions, audit. Endpoints and registrations are named UPSTREAM/ADDRESS.""";
 

@@ -129,7 +129,7 @@ class CliTest {
             delimiter = ';',
             value = {
                 "get; KIND is missing",
-                "get cats; expected nodes, routes",
+                "get cats; expected nodes, regions, routes",
                 "get routes -o xml; not one of json",
                 "get routes --only-bad; does not apply",
                 "status now; unexpected argument",

@@ -34,7 +34,7 @@ const SECTIONS = {
 };
 const PAGES = Object.values(SECTIONS).flat();
 // The kinds of problems that the menu counts beside a page.
-const KINDS = { alerts: ['alert'], bills: ['bill'], budgets: ['budget', 'model'], upstreams: ['upstream', 'endpoint'], history: ['revision', 'confirmation'], certificates: ['certificate'], nodes: ['node'], events: ['webhook'], backups: ['backup'] };
+const KINDS = { alerts: ['alert'], bills: ['bill'], budgets: ['budget', 'model'], upstreams: ['upstream', 'endpoint'], history: ['revision', 'confirmation'], certificates: ['certificate'], nodes: ['node', 'region'], events: ['webhook'], backups: ['backup'] };
 const NOT_FOUND = {
   title: 'Not found',
   View: () => html`<${Heading} title="Not found" /><${Empty}>There is no page at this address.<//>`,
