@@ -27,6 +27,7 @@ GET /v1/limits:
   query:
     policy: {required: true, description: a rate-limit policy}
     key: {required: true, description: 'a consumer, an address, ... depending on the policy''s key'}
+    region: 'for a rate with scope region; default: that of this node'
   responses:
     200: {description: the bucket, application/json: Limit}
   problems: [400, 404]

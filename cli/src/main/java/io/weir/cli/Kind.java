@@ -67,7 +67,7 @@ enum Kind {
             "queue",
             "concurrency",
             "limits",
-            "name max adaptive active queued held rejected HELD-UNTIL=heldUntil",
+            "name max adaptive active queued held rejected HELD-UNTIL=heldUntil | scope",
             "name"),
     LISTENERS(
             "listener",

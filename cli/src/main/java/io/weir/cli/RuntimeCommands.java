@@ -97,6 +97,7 @@ final class RuntimeCommands {
                         "POLICY KEY",
                         "Shows what is left of a rate limit and its quota." + KEY,
                         call -> limit(call, "GET"),
+                        new Option("--region NAME", "for a rate with scope region; default: that of the node"),
                         Command.OUTPUT),
                 new Command(
                         "limit reset",
@@ -218,12 +219,13 @@ final class RuntimeCommands {
         if (used > 0 && call.terminal().interactive()) {
             call.approve("erase a quota's count of " + used);
         }
-        JsonNode limit = call.api().send(method, target);
+        JsonNode limit = call.api().send(method, call.withQuery(target, "region"));
         if (used > 0) {
             call.terminal().note("The quota's count was " + used + ".");
         }
         return call.show(limit, () -> new Table(
-                        "policy key tokens leased burst RATE/S=ratePerSecond QUOTA=quota/requests SPENT=quota/spent RESERVED=quota/reserved RESETS=quota/resetsAt | USED=quota/used owner")
+                        "policy key" + (limit.has("region") ? " region" : "")
+                                + " tokens leased burst RATE/S=ratePerSecond QUOTA=quota/requests SPENT=quota/spent RESERVED=quota/reserved RESETS=quota/resetsAt | USED=quota/used owner")
                 .print(call, List.of(limit)));
     }
 }

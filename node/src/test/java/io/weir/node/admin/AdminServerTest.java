@@ -469,6 +469,9 @@ class AdminServerTest {
 
     @Test
     void aLimitIsAskedForByTheBytesThatItsKeyHasInRequests() throws Exception {
+        String inRegion = "/v1/limits?policy=per-client&key=10.0.0.1&region=";
+        assertThat(json(send(request(inRegion + "eu"))).path("region").asText()).isEqualTo("eu");
+        assertThat(send(request(inRegion + "us")).statusCode()).isEqualTo(400);
         JsonNode limit = json(send(request("/v1/limits?policy=per-client&key=10.0.0.1")));
         assertThat(limit.path("tokens").asDouble()).isEqualTo(150.5);
         assertThat(limit.path("key").asText()).isEqualTo("10.0.0.1");

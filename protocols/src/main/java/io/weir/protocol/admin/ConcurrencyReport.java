@@ -15,6 +15,7 @@ public record ConcurrencyReport(List<Limit> limits, List<String> missing) {
      * @param max null for an upstream that is only on hold
      * @param held the requests that wait because of a hold
      * @param rejected since each node started
+     * @param scope {@code region} if each region has {@code max}, and otherwise null
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @Schema(name = "ConcurrencyLimit")
@@ -26,7 +27,8 @@ public record ConcurrencyReport(List<Limit> limits, List<String> missing) {
             int queued,
             int held,
             long rejected,
-            @Nullable String heldUntil) {}
+            @Nullable String heldUntil,
+            @Nullable String scope) {}
 
     /**
      * @param until when the hold ends, or has ended

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the owning node's name or address; empty if unavailable
  * @param leases per node
  * @param quota null if the policy has none
+ * @param region whose bucket this is; null if the whole gateway has one
  */
 public record LimitView(
         String policy,
@@ -24,7 +25,8 @@ public record LimitView(
         long leased,
         String owner,
         List<Lease> leases,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Quota quota) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Quota quota,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String region) {
     public LimitView {
         leases = List.copyOf(leases);
     }

@@ -318,6 +318,20 @@ public final class Members {
         return knowsEdges && !members.isEmpty() && members.stream().allMatch(release::isReachedBy);
     }
 
+    boolean knowsEdges() {
+        return knowsEdges;
+    }
+
+    /** Whether this node has a region, in effect or not. */
+    public boolean hasOwnRegion() {
+        return !configuredRegion(self).isEmpty();
+    }
+
+    /** Whether the region is cut off and has no core node of another among its members, as after a start in that state. */
+    public boolean isRegionAlone() {
+        return hasRegions() && isIsolated() && cores.stream().allMatch(this::isNear);
+    }
+
     /** The member's {@code weir.node.name}. */
     public static Optional<String> configuredName(Member member) {
         return roleValue(member, NAME_ROLE);

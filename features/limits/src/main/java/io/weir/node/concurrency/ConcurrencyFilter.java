@@ -44,7 +44,23 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
      * @param policy the name for logs; null for an upstream
      * @param terms null for an upstream that only waits during holds
      */
-    private record Limit(@Nullable String policy, GateTable table, @Nullable Concurrency terms) {}
+    private record Limit(
+            @Nullable String policy,
+            ConcurrencyLimits limits,
+            GateTable wide,
+            GateTable scoped,
+            @Nullable Concurrency terms) {
+        static Limit of(@Nullable String policy, ConcurrencyLimits limits, String name, @Nullable Concurrency terms) {
+            boolean regional = terms != null && terms.scope().isRegional();
+            return new Limit(
+                    policy, limits, limits.table(name), (regional ? limits.ofRegion : limits).table(name), terms);
+        }
+
+        /** Until regions are in effect, the whole gateway is one region. */
+        GateTable table() {
+            return limits.hasRegions ? scoped : wide;
+        }
+    }
 
     private ConcurrencyFilter(Limit usual, Map<String, Limit> plans, KeyReader[] keys, Problem problem) {
         this.usual = usual;
@@ -54,13 +70,16 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     }
 
     public static ConcurrencyFilter of(Upstream upstream, ConcurrencyLimits limits) {
-        GateTable table = limits.table(ConcurrencyLimits.UPSTREAM + upstream.name());
-        Limit limit = new Limit(null, table, upstream.limits().concurrency().orElse(null));
+        Limit limit = Limit.of(
+                null,
+                limits,
+                ConcurrencyLimits.UPSTREAM + upstream.name(),
+                upstream.limits().concurrency().orElse(null));
         ConcurrencyFilter filter = new ConcurrencyFilter(limit, Map.of(), new KeyReader[0], BUSY);
         filter.endpoints = upstream.limits()
                 .endpointConcurrency()
                 .map(terms -> new OfEndpoints(
-                        new Limit(null, limits.table(ConcurrencyLimits.ENDPOINT + upstream.name()), terms), terms))
+                        Limit.of(null, limits, ConcurrencyLimits.ENDPOINT + upstream.name(), terms), terms))
                 .orElse(null);
         return filter;
     }
@@ -75,7 +94,7 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     }
 
     private static Limit limit(String name, Concurrency terms, ConcurrencyLimits limits) {
-        return new Limit(name, limits.table(ConcurrencyLimits.POLICY + name), terms);
+        return Limit.of(name, limits, ConcurrencyLimits.POLICY + name, terms);
     }
 
     @Override
@@ -156,7 +175,8 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
         } else if (limit.table().isOnHold()) {
             note.accept("waits until the hold ends");
         } else if (terms != null) {
-            note.accept(terms.isAdaptive() ? "adaptive concurrency limit" : "at most " + terms.max() + " at a time");
+            note.accept((terms.isAdaptive() ? "adaptive concurrency limit" : "at most " + terms.max() + " at a time")
+                    + (terms.scope().isRegional() ? " in each region" : ""));
         }
         return Outcome.CONTINUE;
     }

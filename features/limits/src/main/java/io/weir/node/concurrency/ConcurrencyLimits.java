@@ -17,6 +17,11 @@ public final class ConcurrencyLimits {
     private final Cache<String, GateTable> tables =
             Caffeine.newBuilder().weakValues().build();
 
+    /** The tables of the limits with {@code scope: region}; these ones on a node without a region. Set before the first revision. */
+    ConcurrencyLimits ofRegion = this;
+
+    volatile boolean hasRegions;
+
     /** @param wake called when requests wait for the control side */
     public ConcurrencyLimits(Runnable wake) {
         inbox = new SlotInbox(wake);
@@ -33,6 +38,9 @@ public final class ConcurrencyLimits {
 
     /** The tables of what was removed leave the reports now, and the heap when nothing refers to them. */
     public void retain(InUse inUse) {
+        if (!ofRegion.equals(this)) {
+            ofRegion.retain(inUse);
+        }
         tables.asMap().forEach((name, table) -> {
             String own = name.substring(name.indexOf('/') + 1);
             if (table.wasUsed() && !(name.startsWith(POLICY) ? inUse.hasPolicy(own) : inUse.hasUpstream(own))) {

@@ -129,7 +129,8 @@ public final class ConcurrencyResource implements AdminExtension {
                 counts.stream().mapToInt(Counts::queued).sum(),
                 counts.stream().mapToInt(Counts::held).sum(),
                 counts.stream().mapToLong(Counts::rejected).sum(),
-                hold.map(one -> one.until().toString()).orElse(null));
+                hold.map(one -> one.until().toString()).orElse(null),
+                terms.filter(limit -> limit.scope().isRegional()).isPresent() ? "region" : null);
     }
 
     private Optional<Hold> last(String upstream) {

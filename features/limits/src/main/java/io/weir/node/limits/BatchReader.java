@@ -7,6 +7,7 @@ import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.MemberMessage;
+import io.weir.node.limits.decide.TakeoverMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,6 +71,9 @@ final class BatchReader {
             case STORED -> new CopyMessage.Stored(count(), number(), number());
             case FETCH -> new CopyMessage.Fetch(count(), number());
             case FETCHED -> new CopyMessage.Fetched(count(), number(), copy());
+            case TAKEOVER -> new TakeoverMessage.Takeover();
+            case HANDOVER -> new TakeoverMessage.Handover(state(count()));
+            case YIELDED -> new TakeoverMessage.Yielded(number(), flag());
         };
     }
 

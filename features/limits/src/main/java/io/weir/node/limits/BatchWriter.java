@@ -6,6 +6,7 @@ import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.MemberMessage;
+import io.weir.node.limits.decide.TakeoverMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +34,10 @@ final class BatchWriter {
         STORE,
         STORED,
         FETCH,
-        FETCHED
+        FETCHED,
+        TAKEOVER,
+        HANDOVER,
+        YIELDED
     }
 
     private static final int INITIAL_BYTES = 1024;
@@ -100,6 +104,12 @@ final class BatchWriter {
             kind(Kind.FETCH).owner(fetch);
         } else if (message instanceof CopyMessage.Fetched fetched) {
             kind(Kind.FETCHED).owner(fetched).copy(fetched.copy());
+        } else if (message instanceof TakeoverMessage.Takeover) {
+            kind(Kind.TAKEOVER);
+        } else if (message instanceof TakeoverMessage.Handover handover) {
+            kind(Kind.HANDOVER).number(handover.state().debtors()).state(handover.state());
+        } else if (message instanceof TakeoverMessage.Yielded yielded) {
+            kind(Kind.YIELDED).number(yielded.incarnation()).flag(yielded.resigned());
         } else {
             throw new IllegalArgumentException("not sent on its own: " + message);
         }

@@ -3,14 +3,14 @@ package io.weir.node.limits;
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.RegionMembers;
+import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitCell;
 import io.weir.node.limits.decide.LimitCellTable;
 import io.weir.node.limits.decide.LimitSpec;
-import io.weir.node.limits.decide.LimitTimes;
 import io.weir.node.limits.decide.NodeCounts;
-import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.quotas.ClusterQuotas;
 import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.InUse;
@@ -18,7 +18,6 @@ import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.Metrics;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitMessage;
@@ -35,14 +34,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,70 +55,43 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private static final LimitMessage.Bucket NO_BUCKET = new LimitMessage.Bucket(0, 0, "", List.of());
 
     private final ActorSystem<?> system;
-    private final NodeLeases nodeLeases;
-
-    private final LeaseWaitQueue waiting;
+    private final NodeCounts counts = new NodeCounts();
     private final NodeScope scope;
     private final LimitSuccessor successor;
     private final NodeScope.Factory<ClusterQuotas, RuntimeException> startQuotas;
     private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
     private final LimitShards shards;
-    private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean warmedUp = new AtomicBoolean();
-    private final AtomicInteger owned = new AtomicInteger();
-    /** Leaves room for the buckets of a node that fails, and for their copies while they move. */
-    private final KeyCapacity slowCapacity = KeyCapacity.ofHeap(5);
+    private final LimitCircle gateway;
 
-    private final ActorRef<Object> agent;
+    /** The same as {@link #gateway} on a node without a region. */
+    private final LimitCircle region;
+
+    private volatile boolean hasRegions;
 
     private ClusterLimits(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         this.system = system;
         scope = NodeScope.of(system);
         successor = scope.keep(LimitSuccessor.class, LimitSuccessor::new);
         this.startQuotas = () -> new ClusterQuotas(system, clock, former);
-        this.nodeLeases = new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, this::wakeAgent);
-        this.waiting = new LeaseWaitQueue(nodeLeases);
         // The agent and the entities refer to each other.
         CompletableFuture<ActorRef<Object>> started = new CompletableFuture<>();
         this.shards = new LimitShards(system, started::join);
-        this.agent = system.systemActorOf(
-                Behaviors.setup(context -> new LimitAgent(
-                                context,
-                                nodeLeases,
-                                waiting,
-                                called,
-                                owned,
-                                slowCapacity,
-                                shards,
-                                this::handOverIfObsolete)
-                        .behavior()),
-                LimitAgent.NAME,
-                Props.empty());
-        started.complete(agent);
+        this.gateway = new LimitCircle(system, shards, counts, successor);
+        started.complete(gateway.agent);
+        this.region = Members.of(system).hasOwnRegion() ? new LimitCircle(system, null, counts, successor) : gateway;
     }
 
     boolean isObsolete() {
         return scope.isObsolete(system);
     }
 
-    /** On the agent. A removed member would deny the requests that wait, because it has neither an owner nor a share. */
-    private void handOverIfObsolete() {
-        if (isObsolete()) {
-            waiting.handOver(one -> successor.pass(next -> next.enter(one)));
-        }
+    LimitCircle circle(boolean regional) {
+        return regional && hasRegions ? region : gateway;
     }
 
-    private void enter(LeaseWaitQueue.Waiting one) {
-        waiting.enter(nodeLeases.table(one.table().limit()), one.key(), one.loop(), one.waiter(), System.nanoTime());
-        wakeAgent();
-    }
-
-    private void charge(LimitCellTable table, byte[] key, long tokens) {
-        if (isObsolete()) {
-            successor.pass(next -> next.charge(next.nodeLeases.table(table.limit()), key, tokens));
-        } else {
-            nodeLeases.charge(table, key, tokens, System.nanoTime());
-        }
+    private Stream<LimitCircle> circles() {
+        return Stream.of(gateway, region).distinct();
     }
 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
@@ -130,20 +103,22 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     public static ClusterLimits start(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         ClusterLimits limits = new ClusterLimits(system, clock, former);
         Members.onChange(system, () -> {
+            limits.hasRegions = Members.of(system).hasRegions();
             if (Members.of(system).isServing() && !limits.isObsolete()) {
                 limits.successor.set(limits);
             }
         });
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
-                    limits.agent.tell(Own.LEAVE);
+                    limits.gateway.agent.tell(Own.LEAVE);
+                    limits.region.agent.tell(Own.LEAVE);
                     return CompletableFuture.completedStage(Done.getInstance());
                 });
         return limits;
     }
 
     public void registerMetrics(Metrics metrics) {
-        NodeCounts counts = counts();
+
         metrics.counter("weir.limit.asks", "Lease requests sent to owners", counts::asks);
         metrics.counter("weir.limit.grants", "Leases received", counts::grants);
         metrics.counter("weir.limit.tokens.granted", "Requests allowed by the leases received", counts::tokens);
@@ -166,30 +141,33 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 "Partitions without an owner, in which fallback shares apply",
                 this::sharesAwake);
         metrics.gauge("weir.limit.partitions.owned", "Partitions of limits that this node owns", this::partitionsOwned);
-        metrics.counter(
-                "weir.limit.keys.refused", "Lease requests for new keys that had no room", slowCapacity::refusals);
+        metrics.counter("weir.limit.keys.refused", "Lease requests for new keys that had no room", () -> circles()
+                .mapToLong(circle -> circle.slowCapacity.refusals())
+                .sum());
     }
 
     Optional<String> warning() {
-        return slowCapacity.warning("the buckets of slow limits");
-    }
-
-    private void wakeAgent() {
-        if (!called.get() && !called.getAndSet(true)) {
-            agent.tell(Own.ATTEND);
-        }
+        return circles()
+                .flatMap(circle -> circle.slowCapacity.warning("the buckets of slow limits").stream())
+                .findFirst();
     }
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
+        // A cost from a response must reach the owner before the key's next request is decided.
+        boolean credit = policy.cost().isFixed();
+        LimitSpec limit = LimitSpec.of(policy);
+        Limiter wide = new ClusterLimiter(gateway, gateway.leases.table(limit), credit);
+        if (policy.allowance().scope().isRegional() && !region.equals(gateway)) {
+            region.agent.tell(Own.WANT);
+            return new RegionalLimiter(new ClusterLimiter(region, region.leases.table(limit), credit), wide);
+        }
         if (!warmedUp.getAndSet(true) && Members.of(system).isCore()) {
             // The first placement loads many classes and can take a second. No request should wait for
             // that.
-            var unused = bucket(LimitSpec.of(policy), new byte[0], false);
+            var unused = bucket(limit, new byte[0], false, "");
         }
-        // A cost from a response must reach the owner before the key's next request is decided.
-        boolean credit = policy.cost().isFixed();
-        return new ClusterLimiter(this, nodeLeases.table(LimitSpec.of(policy)), credit);
+        return wide;
     }
 
     private ClusterQuotas quotas() {
@@ -237,33 +215,70 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     @Override
     public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
+        return limit(
+                policy, key, keyText, isRegional(policy) ? Members.of(system).region() : "");
+    }
+
+    private static boolean isRegional(Policy.RateLimit policy) {
+        return policy.allowance().hasRate() && policy.allowance().scope().isRegional();
+    }
+
+    @Override
+    public List<String> regions(Policy.RateLimit policy) {
+        Members members = Members.of(system);
+        return isRegional(policy) && members.hasRegions()
+                ? members.serving().stream()
+                        .map(members::region)
+                        .distinct()
+                        .sorted()
+                        .toList()
+                : List.of();
+    }
+
+    @Override
+    public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText, String inRegion) {
         CompletionStage<LimitMessage.Bucket> bucket = policy.allowance().hasRate()
-                ? bucket(LimitSpec.of(policy), key, false).exceptionally(failure -> NO_BUCKET)
+                ? bucket(LimitSpec.of(policy), key, false, inRegion).exceptionally(failure -> NO_BUCKET)
                 : CompletableFuture.completedFuture(NO_BUCKET);
         return policy.allowance().quota().isEmpty()
-                ? bucket.thenApply(found -> view(policy, keyText, found, null))
-                : bucket.thenCombine(quotas().view(policy, key), (found, quota) -> view(policy, keyText, found, quota));
+                ? bucket.thenApply(found -> view(policy, keyText, inRegion, found, null))
+                : bucket.thenCombine(
+                        quotas().view(policy, key), (found, quota) -> view(policy, keyText, inRegion, found, quota));
     }
 
     @Override
     public CompletionStage<?> reset(Policy.RateLimit policy, byte[] key) {
+        List<String> regions = regions(policy);
         CompletionStage<?> bucket = policy.allowance().hasRate()
-                ? bucket(LimitSpec.of(policy), key, true)
+                ? OwnerRecords.all((regions.isEmpty() ? Stream.of("") : regions.stream())
+                        .map(one -> bucket(LimitSpec.of(policy), key, true, one)))
                 : CompletableFuture.completedFuture(NO_BUCKET);
         return policy.allowance().quota().isEmpty()
                 ? bucket
                 : bucket.thenCompose(filled -> quotas().reset(policy, key));
     }
 
-    private CompletionStage<LimitMessage.Bucket> bucket(LimitSpec limit, byte[] key, boolean reset) {
-        return shards.ask(
-                BucketKey.of(limit, key).partition(),
-                replyTo -> new LimitMessage.Inspect(LimitWire.terms(limit), key, reset, replyTo),
-                OWNER_TIMEOUT);
+    /** @param inRegion empty for the bucket of the whole gateway */
+    private CompletionStage<LimitMessage.Bucket> bucket(LimitSpec limit, byte[] key, boolean reset, String inRegion) {
+        Function<ActorRef<LimitMessage.Bucket>, LimitMessage> inspect =
+                replyTo -> new LimitMessage.Inspect(LimitWire.terms(limit), key, reset, replyTo);
+        if (inRegion.isEmpty()) {
+            return shards.ask(BucketKey.of(limit, key).partition(), inspect, OWNER_TIMEOUT);
+        }
+        List<Member> ranked = RegionMembers.ranked(Members.of(system), inRegion);
+        if (ranked.isEmpty()) {
+            return CompletableFuture.failedStage(new IllegalStateException("the region " + inRegion + " has no node"));
+        }
+        ActorRef<LimitMessage> owner = SystemActors.on(system, ranked.get(0).address(), LimitAgent.REGION_NAME);
+        return AskPattern.ask(owner, inspect, OWNER_TIMEOUT, system.scheduler());
     }
 
     private static LimitView view(
-            Policy.RateLimit limit, String keyText, LimitMessage.Bucket bucket, LimitView.@Nullable Quota quota) {
+            Policy.RateLimit limit,
+            String keyText,
+            String inRegion,
+            LimitMessage.Bucket bucket,
+            LimitView.@Nullable Quota quota) {
         int cost = limit.cost().tokens();
         return new LimitView(
                 limit.name(),
@@ -277,29 +292,32 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                         .map(lease -> new LimitView.Lease(
                                 LimitWire.hostPort(lease.node()), lease.tokens() * cost, lease.endsInMillis()))
                         .toList(),
-                quota);
+                quota,
+                inRegion.isEmpty() ? null : inRegion);
     }
 
     public NodeCounts counts() {
-        return nodeLeases.counts();
+        return counts;
     }
 
     long sharesAwake() {
-        return nodeLeases.lost(System.nanoTime());
+        return circles()
+                .mapToLong(circle -> circle.leases.lost(System.nanoTime()))
+                .sum();
     }
 
     public long partitionsOwned() {
-        return owned.get();
+        return circles().mapToLong(circle -> circle.owned.get()).sum();
     }
 
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
-        private final ClusterLimits limits;
+        private final LimitCircle circle;
         private final LimitCellTable table;
         private final boolean credit;
 
-        ClusterLimiter(ClusterLimits limits, LimitCellTable table, boolean credit) {
-            this.limits = limits;
+        ClusterLimiter(LimitCircle circle, LimitCellTable table, boolean credit) {
+            this.circle = circle;
             this.table = table;
             this.credit = credit;
         }
@@ -326,8 +344,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
         @Override
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
-            limits.waiting.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
-            limits.wakeAgent();
+            circle.await(table, Arrays.copyOfRange(key, start, end), loop, waiter);
         }
 
         @Override
@@ -337,12 +354,47 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
         @Override
         public void charge(byte[] key, long tokens) {
-            limits.charge(table, key, tokens);
+            circle.charge(table, key, tokens);
         }
 
         /** Time to refill a bucket that has at least {@code left} tokens. */
         static long fillNanos(LimitSpec limit, long left) {
             return (long) ((limit.burst() - left) * 1e9 / limit.ratePerSecond());
+        }
+    }
+
+    /** A limit with {@code scope: region}. Until regions are in effect, the whole gateway is one region. */
+    private final class RegionalLimiter implements Limiter {
+        private final Limiter near;
+        private final Limiter wide;
+
+        RegionalLimiter(Limiter near, Limiter wide) {
+            this.near = near;
+            this.wide = wide;
+        }
+
+        private Limiter current() {
+            return hasRegions ? near : wide;
+        }
+
+        @Override
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus reply) {
+            return current().admit(key, start, end, nowNanos, reply);
+        }
+
+        @Override
+        public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
+            current().await(key, start, end, loop, waiter);
+        }
+
+        @Override
+        public long extraWaitNanos() {
+            return near.extraWaitNanos();
+        }
+
+        @Override
+        public void charge(byte[] key, long tokens) {
+            current().charge(key, tokens);
         }
     }
 }

@@ -2,6 +2,8 @@ package io.weir.node.limits;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.RegionMembers;
+import io.weir.node.cluster.RoundTrips;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.HandoverState;
@@ -9,28 +11,30 @@ import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitMembers;
 import io.weir.node.limits.decide.LimitNode;
 import io.weir.node.limits.decide.MemberMessage;
-import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.limits.decide.OwnerState;
+import io.weir.node.limits.decide.RegionOwner;
 import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.LogThrottle;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +47,8 @@ final class LimitAgent {
     /** The same on all nodes, so that they need no lookup. */
     static final String NAME = "weir-limit-wire";
 
+    static final String REGION_NAME = "weir-limit-region";
+
     private static final Logger LOG = LoggerFactory.getLogger(LimitAgent.class);
 
     /** A missing majority is logged when it has lasted this long, so that late replies do not fill the log. */
@@ -51,14 +57,17 @@ final class LimitAgent {
     private final ActorSystem<?> system;
     private final String self;
     private final LeaseWaitQueue waiting;
-    private final AtomicBoolean called;
-    private final AtomicInteger owned;
+    private final LimitCircle circle;
     private final LimitOutbox outbox;
     private final LimitNode node;
     private final KeyCapacity slowCapacity;
     private final LogThrottle fullLog = new LogThrottle();
     private final OnDemandTask timer;
-    private final Runnable beforeStep;
+
+    /** Null for the buckets of the whole gateway, which sharding places. */
+    private final @Nullable RegionOwner region;
+
+    private @Nullable RegionMembers near;
 
     /** The time of the current step. */
     private long now = System.nanoTime();
@@ -68,30 +77,23 @@ final class LimitAgent {
     private boolean paused;
     private long seenRefusals;
 
-    /**
-     * @param called set by the sender of {@link Own#ATTEND}
-     * @param owned receives the number of partitions on this node
-     * @param beforeStep runs on the agent
-     */
-    LimitAgent(
-            ActorContext<Object> context,
-            NodeLeases leases,
-            LeaseWaitQueue waiting,
-            AtomicBoolean called,
-            AtomicInteger owned,
-            KeyCapacity slowCapacity,
-            LimitShards shards,
-            Runnable beforeStep) {
-        this.beforeStep = beforeStep;
+    /** @param shards null for the buckets of the region */
+    LimitAgent(ActorContext<Object> context, LimitCircle circle, @Nullable LimitShards shards) {
+        this.circle = circle;
         ActorRef<Object> agent = context.getSelf();
         this.system = context.getSystem();
         this.self = Members.id(Members.of(system).self());
-        this.waiting = waiting;
-        this.called = called;
-        this.owned = owned;
-        this.outbox = new LimitOutbox(system, self, agent, shards);
-        this.slowCapacity = slowCapacity;
-        this.node = new LimitNode(leases, outbox, slowCapacity, cell -> waiting.decide(cell, now), now);
+        this.waiting = circle.waiting;
+        this.outbox = new LimitOutbox(system, self, agent, shards, this::head);
+        this.slowCapacity = circle.slowCapacity;
+        this.node = new LimitNode(circle.leases, outbox, slowCapacity, cell -> waiting.decide(cell, now), now);
+        this.region = shards != null
+                ? null
+                : new RegionOwner(
+                        self, node, IntStream.range(0, BucketKey.PARTITIONS).toArray(), outbox::send, now);
+        while (region != null && !circle.successor.regionBuckets.isEmpty()) {
+            region.inherit(circle.successor.regionBuckets.remove());
+        }
         this.timer = Periodic.onDemand(context, "limits", Duration.ofNanos(LimitNode.BUSY_NANOS), Own.TICK);
         setMembers();
         Members.onChange(system, () -> agent.tell(Own.MEMBERS));
@@ -100,8 +102,11 @@ final class LimitAgent {
     Behavior<Object> behavior() {
         return Behaviors.receiveMessage(message -> {
             try {
-                beforeStep.run();
                 now = System.nanoTime();
+                if (circle.isObsolete()) {
+                    circle.handOverWaiting();
+                    resign();
+                }
                 handle(message);
                 send(message == Own.TICK);
             } catch (RuntimeException e) {
@@ -113,6 +118,16 @@ final class LimitAgent {
         });
     }
 
+    private String head() {
+        return region == null ? "" : region.head();
+    }
+
+    private void resign() {
+        if (region != null) {
+            circle.successor.regionBuckets.addAll(region.resign(now));
+        }
+    }
+
     private void handle(Object message) {
         if (message instanceof byte[] batch) {
             receive(new BatchReader(batch));
@@ -121,6 +136,8 @@ final class LimitAgent {
 
         } else if (message instanceof LimitAgentCommand.Routed routed) {
             onRouted(routed.message());
+        } else if (message instanceof LimitMessage.Inspect inspect) {
+            onRouted(inspect);
         } else if (message instanceof LimitAgentCommand.Begin one) {
             own(one.partitions(), partition -> node.first(partition, one.incarnation(), now));
         } else if (message instanceof LimitAgentCommand.Succeed one) {
@@ -133,7 +150,6 @@ final class LimitAgent {
     private void own(List<Integer> partitions, IntFunction<OwnerState> state) {
         setMembers();
         partitions.forEach(partition -> node.own(state.apply(partition), now));
-        owned.set(node.owned());
     }
 
     private OwnerState successor(int partition, LimitAgentCommand.Succeed placed) {
@@ -152,17 +168,21 @@ final class LimitAgent {
                 .flatMap(Optional::stream)
                 .filter(HandoverState::fitsInMessage)
                 .toList();
-        owned.set(node.owned());
+
         stopped.released().accept(carries);
     }
 
     private void onOwn(Own command) {
         switch (command) {
             // Before the queues are drained, so that later arrivals signal again.
-            case ATTEND -> called.set(false);
+            case ATTEND -> circle.called.set(false);
             case TICK -> tick();
             case MEMBERS -> setMembers();
-            case LEAVE -> outbox.leave();
+            case WANT -> Objects.requireNonNull(region).want();
+            case LEAVE -> {
+                outbox.leave();
+                resign();
+            }
         }
     }
 
@@ -186,7 +206,11 @@ final class LimitAgent {
     }
 
     private void receive(String member, MemberMessage message) {
-        node.receive(member, message, now);
+        if (region != null) {
+            region.receive(member, message, now);
+        } else {
+            node.receive(member, message, now);
+        }
     }
 
     private void tick() {
@@ -213,6 +237,10 @@ final class LimitAgent {
     private void send(boolean all) {
         Queue<MemberMessage> local = outbox.local();
         now = System.nanoTime();
+        if (region != null) {
+            region.proceed(now);
+        }
+        circle.owned.set(node.owned());
         waiting.admitNewcomers(now);
         node.send(now);
         while (!local.isEmpty()) {
@@ -227,7 +255,8 @@ final class LimitAgent {
     }
 
     private void schedule() {
-        long delay = outbox.isEmpty() && waiting.isEmpty() ? node.nextTick(now) : LimitNode.BUSY_NANOS;
+        boolean idle = outbox.isEmpty() && waiting.isEmpty() && (region == null || !region.isTakingOver());
+        long delay = idle ? node.nextTick(now) : LimitNode.BUSY_NANOS;
         if (delay != LimitNode.NEVER && (!ticking || tickNanos - (now + delay) > 0)) {
             ticking = true;
             tickNanos = now + delay;
@@ -244,18 +273,43 @@ final class LimitAgent {
         Set<String> ended = view.ended().stream()
                 .filter(member -> !serving.contains(member))
                 .collect(Collectors.toSet());
-        node.members(
-                new LimitMembers(
-                        Members.ids(view.all()),
-                        Members.ids(view.joined()),
-                        serving,
-                        Members.ids(view.edges()),
-                        Members.ids(view.joined().stream()
-                                .filter(member -> !zone.isEmpty() && zone.equals(Members.zone(member)))
-                                .toList()),
-                        ended,
-                        view.isDeparting()),
-                now);
+        if (region != null) {
+            region.members(regionView(view, ended), now);
+            return;
+        }
+        LimitMembers members = new LimitMembers(
+                Members.ids(view.all()),
+                Members.ids(view.joined()),
+                serving,
+                Members.ids(view.edges()),
+                Members.ids(view.joined().stream()
+                        .filter(member -> !zone.isEmpty() && zone.equals(Members.zone(member)))
+                        .toList()),
+                ended,
+                view.isDeparting(),
+                false);
+        node.members(view.isRegionAlone() ? members.withAbsentCores() : members, now);
+        if (view.hasRegions()) {
+            Map<String, String> regions = view.all().stream().collect(Collectors.toMap(Members::id, view::region));
+            RoundTrips trips = RoundTrips.get(system);
+            node.roundTrips(member -> trips.to(regions.getOrDefault(member, "")).toNanos());
+            if (view.isRegionAlone()) {
+                node.assumeIsolated(now);
+            }
+        }
+    }
+
+    private RegionOwner.View regionView(Members view, Set<String> ended) {
+        RegionMembers next =
+                Objects.requireNonNullElse(near, RegionMembers.NONE).next(view);
+        near = next;
+        Set<String> all = Members.ids(next.all());
+        Set<String> joined = Members.ids(view.joined());
+        joined.retainAll(all);
+        all.addAll(Members.ids(next.missing()));
+        joined.addAll(Members.ids(next.missing()));
+        return new RegionOwner.View(
+                next.ranked().stream().map(Members::id).toList(), all, joined, Members.ids(next.unreachable()), ended);
     }
 
     private LimitMessage.Bucket bucket(OwnerState.View view) {

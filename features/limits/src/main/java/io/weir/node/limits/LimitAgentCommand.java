@@ -34,7 +34,9 @@ sealed interface LimitAgentCommand {
         ATTEND,
         TICK,
         MEMBERS,
-        /** The node is leaving and stops sending through sharding. */
+        /** The configuration has a limit of this scope. */
+        WANT,
+        /** The node is leaving and stops sending through sharding, or hands over the buckets of its region. */
         LEAVE
     }
 }

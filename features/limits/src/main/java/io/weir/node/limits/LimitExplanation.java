@@ -48,7 +48,8 @@ final class LimitExplanation {
                             ? Long.MAX_VALUE
                             : view.quota().requests() - view.quota().used();
                     run.show(view);
-                    run.note(terms(policy) + "; " + remainder(tokens, left));
+                    run.note(terms(policy) + "; " + remainder(tokens, left)
+                            + (view.region() == null ? "" : ", seen from " + view.region()));
                     int cost = policy.cost().tokens();
                     if (policy.shadow()) {
                         return Outcome.CONTINUE;
@@ -73,7 +74,8 @@ final class LimitExplanation {
     private static String terms(Policy.RateLimit policy) {
         List<String> terms = new ArrayList<>();
         if (policy.allowance().hasRate()) {
-            terms.add(Units.rate(policy.ratePerSecond()) + ", burst " + policy.burst());
+            terms.add(Units.rate(policy.ratePerSecond()) + ", burst " + policy.burst()
+                    + (policy.allowance().scope().isRegional() ? " in each region" : ""));
         }
         policy.allowance()
                 .quota()

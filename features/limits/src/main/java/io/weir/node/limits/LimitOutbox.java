@@ -12,8 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what this node has for each member, and sends it as one message. Requests for leases go out at once if the member
@@ -27,7 +29,11 @@ final class LimitOutbox implements LimitNode.Network {
     private final ActorSystem<?> system;
     private final String self;
     private final ActorRef<Object> agent;
-    private final LimitShards shards;
+
+    /** Null within a region, where {@link #head} takes its place. */
+    private final @Nullable LimitShards shards;
+
+    private final Supplier<String> head;
     private final Map<String, Peer> peers = new HashMap<>();
     private final List<Peer> pending = new ArrayList<>();
     private final Queue<MemberMessage> local = new ArrayDeque<>();
@@ -50,7 +56,13 @@ final class LimitOutbox implements LimitNode.Network {
         }
     }
 
-    LimitOutbox(ActorSystem<?> system, String self, ActorRef<Object> agent, LimitShards shards) {
+    LimitOutbox(
+            ActorSystem<?> system,
+            String self,
+            ActorRef<Object> agent,
+            @Nullable LimitShards shards,
+            Supplier<String> head) {
+        this.head = head;
         this.system = system;
         this.self = self;
         this.agent = agent;
@@ -63,7 +75,9 @@ final class LimitOutbox implements LimitNode.Network {
                 .forEach(member -> peers.computeIfAbsent(
                         Members.id(member),
                         unknown -> new Peer(
-                                SystemActors.on(system, member.address(), LimitAgent.NAME), new BatchWriter(self))));
+                                SystemActors.on(
+                                        system, member.address(), agent.path().name()),
+                                new BatchWriter(self))));
     }
 
     @Override
@@ -110,7 +124,11 @@ final class LimitOutbox implements LimitNode.Network {
 
     @Override
     public void route(int partition, LeaseMessage message) {
-        tell(partition, RoutedMessages.toOwner(self, agent, message));
+        if (shards == null) {
+            send(head.get(), message);
+        } else {
+            tell(partition, RoutedMessages.toOwner(self, agent, message));
+        }
     }
 
     @Override
@@ -119,7 +137,7 @@ final class LimitOutbox implements LimitNode.Network {
     }
 
     private void tell(int partition, LimitMessage message) {
-        if (!leaving) {
+        if (!leaving && shards != null) {
             shards.tell(partition, message);
         }
     }

@@ -46,7 +46,12 @@ public final class LimitResource implements AdminExtension {
     }
 
     CompletionStage<HttpResponse> limit(AdminRequest call) {
-        call.allowQuery("policy", "key");
+        boolean resets = call.request().method().value().equals("DELETE");
+        if (resets) {
+            call.allowQuery("policy", "key");
+        } else {
+            call.allowQuery("policy", "key", "region");
+        }
         String name = call.requiredQuery("policy", "the name of a rate-limit policy");
         String key = call.requiredQuery("key", "a consumer, an address, … depending on the policy's key");
         GatewayConfig document = config.live().document();
@@ -70,7 +75,19 @@ public final class LimitResource implements AdminExtension {
                 .toList();
         Policy.RateLimit policy = ofPlan(named, key, consumers);
         byte[] bytes = limitKey(policy.keys(), key, consumers);
-        boolean resets = call.request().method().value().equals("DELETE");
+        Optional<String> region = call.query("region");
+        if (region.isPresent()) {
+            List<String> regions = limits.regions(policy);
+            if (!regions.contains(region.get())) {
+                throw AdminException.invalidValue(
+                        "region",
+                        region.get(),
+                        regions.isEmpty()
+                                ? "no region, because the whole gateway shares this limit"
+                                : "one of " + String.join(", ", regions));
+            }
+            return limits.limit(policy, bytes, key, region.get()).thenCompose(AdminResponses::ok);
+        }
         if (resets && policy.keys().stream().noneMatch(RequestKey::mayBeSecret)) {
             call.attempt().changed(List.of("limit " + policy.name() + " of " + key + ": reset"));
         }

@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import io.weir.node.limits.decide.RegionOwner;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class LimitSuccessor {
     private final Queue<Consumer<ClusterLimits>> waiting = new ConcurrentLinkedQueue<>();
     private volatile @Nullable ClusterLimits limits;
+
+    /** The buckets of the region, if the removed member has owned them. */
+    final Queue<RegionOwner.Stopped> regionBuckets = new ConcurrentLinkedQueue<>();
 
     /** Call when the node is a member. */
     void set(ClusterLimits next) {

@@ -18,8 +18,27 @@ public final class FakeLimits implements LimitQuery {
 
     @Override
     public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
+        return limit(policy, key, keyText, "");
+    }
+
+    @Override
+    public List<String> regions(Policy.RateLimit policy) {
+        return List.of("eu");
+    }
+
+    @Override
+    public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText, String region) {
         lastKey = key;
         return CompletableFuture.completedFuture(new LimitView(
-                policy.name(), keyText, policy.ratePerSecond(), policy.burst(), 150.5, 20, "node-2", List.of(), null));
+                policy.name(),
+                keyText,
+                policy.ratePerSecond(),
+                policy.burst(),
+                150.5,
+                20,
+                "node-2",
+                List.of(),
+                null,
+                region.isEmpty() ? null : region));
     }
 }

@@ -6,6 +6,7 @@ import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Placement;
+import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Services;
 import io.weir.node.control.session.PartitionEnvelope;
 import io.weir.node.sessions.SessionAgent.OwnedSessions;
@@ -37,17 +38,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
 
-/** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. */
+/** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. A node with a region has a second instance for the sessions of that region. */
 public final class ClusterSessions implements SessionService, SessionQuery {
     private static final String FILE = "sessions";
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
@@ -56,6 +60,10 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration EXPIRE = Duration.ofSeconds(5);
     private static final Duration SUPPLY_AGAIN = Duration.ofSeconds(5);
     private static final int PARALLEL_PROPOSALS = 16;
+
+    /** To the owner, and from there for the copies, the arbiter and the new copy. */
+    private static final int TRIPS_OF_NEW_SESSION = 4;
+
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
 
     /** For the owner, the copies, and the core nodes that keep a proposal. */
@@ -82,8 +90,17 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final OnDemandTask saving;
     private final OnDemandTask expiring;
     private final OnDemandTask supplying;
-    private final ActorRef<PartitionEnvelope> region;
+    private final ActorRef<PartitionEnvelope> owners;
     private final SessionFile file;
+
+    /** Null in the instance for the whole gateway. */
+    private final @Nullable SessionRegion region;
+
+    /** The instance for this node's region, if this is the other one; and the same while regions are in effect. */
+    private final @Nullable ClusterSessions near;
+
+    private volatile Optional<SessionService> nearInEffect = Optional.empty();
+    private final Predicate<String> isRegional;
 
     private volatile SessionNodes agents = SessionNodes.NONE;
 
@@ -91,14 +108,18 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             ActorSystem<?> system,
             NodeCalls calls,
             ToLongFunction<String> idleMillis,
-            SessionFile file,
-            KeyCapacity capacity) {
-        this.file = file;
+            Predicate<String> isRegional,
+            Path path,
+            KeyCapacity capacity,
+            @Nullable SessionRegion region) {
+        this.region = region;
+        this.isRegional = isRegional;
+        this.file = SessionFile.open(path);
         this.system = system;
         this.calls = calls;
         this.idleMillis = idleMillis;
         BooleanSupplier saveOnce = () -> {
-            save();
+            saveOwn();
             return false;
         };
         saving = Periodic.onDemandBlocking(system, "session-file", SAVE_EVERY, saveOnce);
@@ -106,34 +127,75 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         supplying = Periodic.onDemand(system, "session-supply", SUPPLY_AGAIN, this::supply);
         cache = new SessionCache(capacity, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
-        copies = new SessionCopies(calls, cache, file);
+        copies = new SessionCopies(calls, cache, file, region, this::roundTrip);
         copies.onSupplied = Periodic.onDemandBlocking(system, "session-file-supplied", SAVE_SUPPLIED, saveOnce)::wake;
-        arbiter = new SessionArbiter(system, () -> agents);
+        arbiter = new SessionArbiter(system, () -> agents, this::roundTrip);
 
-        Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));
-        this.region = Placement.sharded(
-                system,
-                Entity.of(
-                                TYPE,
-                                context -> SessionPartition.create(
-                                        Integer.parseInt(context.getEntityId()), owned, copies, arbiter, () -> agents))
-                        .withStopMessage(SessionPartition.STOP)
-                        .withMessageExtractor(new PartitionExtractor<>(
-                                PartitionEnvelope::partition,
-                                envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
+        IntFunction<Behavior<SessionPartitionCommand>> partition =
+                number -> SessionPartition.create(number, owned, copies, arbiter, () -> agents);
+        owners = region != null ? region.start(partition) : sharded(partition);
         agent = system.systemActorOf(
-                SessionAgent.create(cache, copies, this::tell), "weir-session-desk", Props.empty());
-        calls.serve(LIST, request -> {
+                SessionAgent.create(cache, copies, region != null, this::tell),
+                region == null ? "weir-session-desk" : "weir-session-desk" + SessionRegion.SUFFIX,
+                Props.empty());
+        calls.serve(copies.scoped(LIST), request -> {
             agent.tell(SessionAgent.Own.WAKE_OWNERS);
             return CompletableFuture.completedFuture(owned.list(request.upstream(), request.max()));
         });
         saving.wake();
+        near = region == null && Members.of(system).hasOwnRegion() ? startNear(path, capacity) : null;
         Members.onChange(system, this::onMembers);
     }
 
+    private ActorRef<PartitionEnvelope> sharded(IntFunction<Behavior<SessionPartitionCommand>> partition) {
+        Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));
+        return Placement.sharded(
+                system,
+                Entity.of(TYPE, context -> partition.apply(Integer.parseInt(context.getEntityId())))
+                        .withStopMessage(SessionPartition.STOP)
+                        .withMessageExtractor(new PartitionExtractor<>(
+                                PartitionEnvelope::partition,
+                                envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
+    }
+
+    /** Sessions keep their endpoints when regions take effect, and when they cease to. */
+    private ClusterSessions startNear(Path path, KeyCapacity capacity) {
+        ClusterSessions other = new ClusterSessions(
+                system, calls, idleMillis, isRegional, regionFile(path), capacity, new SessionRegion(system));
+        other.copies.former = key -> isRegional.test(key.upstream()) ? copies.own(key) : null;
+        copies.former = key -> isRegional.test(key.upstream()) ? other.copies.own(key) : null;
+        return other;
+    }
+
+    private static Path regionFile(Path path) {
+        return path.resolveSibling(path.getFileName() + SessionRegion.SUFFIX);
+    }
+
+    @Override
+    public Optional<SessionService> ofRegion() {
+        return nearInEffect;
+    }
+
+    private Duration roundTrip() {
+        return nearInEffect.isPresent() ? RoundTrips.get(system).longest() : Duration.ZERO;
+    }
+
+    /** The time plus what a new session can take between regions. */
+    private Duration withTrips(Duration time) {
+        return time.plus(roundTrip().multipliedBy(TRIPS_OF_NEW_SESSION));
+    }
+
+    private boolean isIsolated() {
+        return region != null ? !region.hasOwner() : Members.of(system).isIsolated();
+    }
+
     private void onMembers() {
+        nearInEffect = Optional.ofNullable(Members.of(system).hasRegions() ? near : null);
+        if (region != null) {
+            agents = region.agents();
+        }
         supply();
-        if (cache.setIsolated(Members.of(system).isIsolated())) {
+        if (cache.setIsolated(isIsolated())) {
             Queue<SessionKey> guesses = new ConcurrentLinkedQueue<>(cache.guesses());
             for (int i = 0; i < PARALLEL_PROPOSALS; i++) {
                 proposeNext(guesses);
@@ -176,7 +238,10 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 system,
                 calls,
                 upstream -> idleMillis(snapshots.current().upstreams().get(upstream)),
-                dataDir.resolve(FILE));
+                upstream ->
+                        StickyFilter.isRegional(snapshots.current().upstreams().get(upstream)),
+                dataDir.resolve(FILE),
+                KeyCapacity.ofHeap(3));
     }
 
     private static long idleMillis(@Nullable UpstreamPlan plan) {
@@ -192,25 +257,30 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      * @param file persists this node's sessions across restarts; need not exist
      */
     static ClusterSessions start(ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, Path file) {
-        return start(system, calls, idleMillis, file, KeyCapacity.ofHeap(3));
+        return start(system, calls, idleMillis, upstream -> false, file, KeyCapacity.ofHeap(3));
     }
 
     static ClusterSessions start(
             ActorSystem<?> system,
             NodeCalls calls,
             ToLongFunction<String> idleMillis,
+            Predicate<String> isRegional,
             Path file,
             KeyCapacity capacity) {
-        return new ClusterSessions(system, calls, idleMillis, SessionFile.open(file), capacity);
+        return new ClusterSessions(system, calls, idleMillis, isRegional, file, capacity, null);
     }
 
     /** Reads the file of a stopped node. Blocks. */
     public static void verify(Path dataDir, FileCheck check) throws IOException {
         SessionFile.verify(dataDir.resolve(FILE), check);
+        SessionFile.verify(regionFile(dataDir.resolve(FILE)), check);
     }
 
     /** Reads this node's file, and writes it again if it is damaged. Blocks. */
     public void verify(FileCheck check) throws IOException {
+        if (near != null) {
+            near.verify(check);
+        }
         if (!file.verify(check)) {
             save();
         }
@@ -218,6 +288,13 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     /** Also runs every minute while sessions are used, in case the node is killed. Blocks. */
     public void save() {
+        if (near != null) {
+            near.save();
+        }
+        saveOwn();
+    }
+
+    private void saveOwn() {
         file.save(cache, System.nanoTime(), System.currentTimeMillis());
     }
 
@@ -228,6 +305,9 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     /** Called when an endpoint that had lost its clients becomes usable again. */
     public void returning(EndpointStatus endpoint) {
+        if (near != null) {
+            near.returning(endpoint);
+        }
         cache.markForRevalidation(endpoint.upstream(), endpoint.endpoint());
     }
 
@@ -242,16 +322,16 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         String wanted = before != null ? before.endpoint() : unconfirmed;
         boolean isGuess = before == null && (lost == null || guessed != null);
         // An owner on this side may lack the copies of the other.
-        if (Members.of(system).isIsolated() || NodeScope.of(system).isObsolete(system)) {
+        if (isIsolated() || NodeScope.of(system).isObsolete(system)) {
             String endpoint = withoutOwner(session, wanted, lost, isGuess);
             loop.execute(() -> then.accept(endpoint));
             return;
         }
         CompletionStage<SessionMessage.Assigned> reply = AskPattern.ask(
-                region,
+                owners,
                 (ActorRef<SessionMessage.Assigned> replyTo) -> new PartitionEnvelope(
                         session.partition(), new SessionMessage.Assign(upstream, key, wanted, lost, idle, replyTo)),
-                OWNER_BOUND,
+                withTrips(OWNER_BOUND),
                 system.scheduler());
         boolean unknown = lost == null && cache.peek(session, System.nanoTime()) == null;
         var proposal = new SessionMessage.Session(upstream, key, wanted, idle);
@@ -276,7 +356,9 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         CompletableFuture<Optional<String>> copy = new CompletableFuture<>();
         Cancellable timer = system.scheduler()
                 .scheduleOnce(
-                        LOOKUP_AFTER, () -> copies.find(key).thenAccept(copy::complete), system.executionContext());
+                        withTrips(LOOKUP_AFTER),
+                        () -> copies.find(key).thenAccept(copy::complete),
+                        system.executionContext());
         CompletableFuture<SessionMessage.Assigned> first = new CompletableFuture<>();
         copy.thenAccept(found -> found.map(SessionMessage.Assigned::new).ifPresent(first::complete));
         owner.whenComplete((assigned, failure) -> {
@@ -295,7 +377,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 });
             }
         });
-        return first.orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        return first.orTimeout(withTrips(MAX_WAIT).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Falls back to the local cache, or else keeps the proposal there. */
@@ -324,20 +406,30 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     @Override
     public CompletionStage<SessionsView> sessions(String upstream, int max) {
+        if (near != null && nearInEffect.isPresent() && isRegional.test(upstream)) {
+            return near.sessions(upstream, max);
+        }
         ListRequest request = new ListRequest(upstream, max);
         CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
         for (NodeCalls.Node node : calls.nodes()) {
-            if (node.core() && node.reachable()) {
+            if ((node.core() || region != null) && node.reachable()) {
                 sum = sum.thenCombine(
-                        calls.call(node.name(), LIST, request, OWNER_BOUND), (view, more) -> add(view, more, max));
+                        calls.call(node.name(), copies.scoped(LIST), request, OWNER_BOUND),
+                        (view, more) -> add(view, more, max));
             }
         }
         return sum;
     }
 
     public void registerMetrics(Metrics metrics) {
-        metrics.gauge("weir.sessions.owned", "Learned sessions that this node owns", owned::size);
-        metrics.gauge("weir.sessions.cached", "Learned sessions cached on this node", cache::size);
+        metrics.gauge(
+                "weir.sessions.owned",
+                "Learned sessions that this node owns",
+                () -> owned.size() + (near == null ? 0 : near.owned.size()));
+        metrics.gauge(
+                "weir.sessions.cached",
+                "Learned sessions cached on this node",
+                () -> cache.size() + (near == null ? 0 : near.cache.size()));
         metrics.counter("weir.sessions.refused", "New keys of sessions that had no room", cache.capacity()::refusals);
     }
 
@@ -354,6 +446,6 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     }
 
     private void tell(int partition, SessionMessage message) {
-        region.tell(new PartitionEnvelope(partition, message));
+        owners.tell(new PartitionEnvelope(partition, message));
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.sessions;
 
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.Services;
+import io.weir.node.cluster.SystemActors;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.protocol.cluster.SessionDeskMessage;
@@ -13,12 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /** The actor for this node's session cache: reports usage to owners, replies to recalls and caches the owners' decisions. */
 final class SessionAgent {
     static final ServiceKey<SessionDeskMessage> KEY = ServiceKey.create(SessionDeskMessage.class, "weir-session-desk");
+
+    static final String REGION_NAME = "weir-session-wire" + SessionRegion.SUFFIX;
 
     sealed interface Command {}
 
@@ -33,10 +37,18 @@ final class SessionAgent {
 
     /** @param owners sends a message to the owner of a partition */
     static Behavior<Command> create(
-            SessionCache cache, SessionCopies copies, BiConsumer<Integer, SessionMessage> owners) {
+            SessionCache cache, SessionCopies copies, boolean regional, BiConsumer<Integer, SessionMessage> owners) {
         return Behaviors.setup(context -> {
             ActorRef<SessionDeskMessage> self = context.messageAdapter(SessionDeskMessage.class, Wire::new);
-            Services.register(context.getSystem(), KEY, self);
+            if (regional) {
+                context.getSystem()
+                        .systemActorOf(
+                                SystemActors.forwarding(self, (SessionDeskMessage message) -> message),
+                                REGION_NAME,
+                                Props.empty());
+            } else {
+                Services.register(context.getSystem(), KEY, self);
+            }
             return Behaviors.receive(Command.class)
                     .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, copies))
                     .onMessageEquals(Own.WAKE_OWNERS, () -> {

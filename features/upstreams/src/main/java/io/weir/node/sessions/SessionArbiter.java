@@ -26,8 +26,10 @@ final class SessionArbiter {
 
     private final ActorSystem<?> system;
     private final Supplier<SessionNodes> agents;
+    private final Supplier<Duration> roundTrip;
 
-    SessionArbiter(ActorSystem<?> system, Supplier<SessionNodes> agents) {
+    SessionArbiter(ActorSystem<?> system, Supplier<SessionNodes> agents, Supplier<Duration> roundTrip) {
+        this.roundTrip = roundTrip;
         this.system = system;
         this.agents = agents;
     }
@@ -58,7 +60,7 @@ final class SessionArbiter {
         propose(cores.get(0), proposal).thenAccept(assigned -> chosen.complete(assigned.endpoint()));
         system.scheduler()
                 .scheduleOnce(
-                        NEXT_CORE_AFTER,
+                        NEXT_CORE_AFTER.plus(roundTrip.get()),
                         () -> askInOrder(cores.subList(1, cores.size()), proposal, chosen),
                         system.executionContext());
     }

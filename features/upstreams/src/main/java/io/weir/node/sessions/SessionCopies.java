@@ -19,6 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,31 +72,69 @@ final class SessionCopies {
     /** Runs when this node has got sessions from before its start. They may be older than any file of a core node. */
     volatile Runnable onSupplied = () -> {};
 
+    /** The copy in the other scope, of a session whose scope has just changed. */
+    volatile Function<SessionKey, @Nullable Copy> former = key -> null;
+
+    private final NodeCalls.Topic<Request, Reply> findTopic;
+    private final NodeCalls.Topic<Supply, Boolean> supplyTopic;
+    private final @Nullable SessionRegion region;
+    private final Supplier<Duration> roundTrip;
+
     SessionCopies(NodeCalls calls, SessionCache cache, SessionFile file) {
+        this(calls, cache, file, null, () -> Duration.ZERO);
+    }
+
+    /** @param region chooses the nodes that stand in for the core nodes; null for the whole gateway */
+    SessionCopies(
+            NodeCalls calls,
+            SessionCache cache,
+            SessionFile file,
+            @Nullable SessionRegion region,
+            Supplier<Duration> roundTrip) {
+        this.region = region;
+        this.roundTrip = roundTrip;
+        this.findTopic = scoped(FIND);
+        this.supplyTopic = scoped(SUPPLY);
         this.calls = calls;
         this.cache = cache;
         this.file = file;
         calls.serve(
-                FIND,
+                findTopic,
                 request -> CompletableFuture.completedFuture(
                         new Reply(local(new SessionKey(request.upstream(), request.key())))));
-        calls.serve(SUPPLY, supply -> {
+        calls.serve(supplyTopic, supply -> {
             supply.sessions().forEach(this::adopt);
             onSupplied.run();
             return CompletableFuture.completedFuture(true);
         });
     }
 
+    <Q, R> NodeCalls.Topic<Q, R> scoped(NodeCalls.Topic<Q, R> topic) {
+        return region == null
+                ? topic
+                : new NodeCalls.Topic<>(topic.name() + SessionRegion.SUFFIX, topic.request(), topic.reply());
+    }
+
+    private boolean keepsCopies(NodeCalls.Node node) {
+        return region == null ? node.core() : region.keepsCopies(node);
+    }
+
+    /** The longest between the nodes that have these sessions. */
+    Duration roundTrip() {
+        return roundTrip.get();
+    }
+
     /** Sends the cached sessions to each core node that is new. After {@code onFailure}, the next call tries again. */
     void supplyNewCores(Executor executor, Runnable onFailure) {
-        if (!calls.isCore()) {
+        if (region == null && !calls.isCore()) {
             return;
         }
         List<NodeCalls.Node> nodes = calls.nodes();
-        supplied.retainAll(nodes.stream().map(NodeCalls.Node::id).collect(Collectors.toSet()));
+        supplied.retainAll(
+                nodes.stream().filter(this::keepsCopies).map(NodeCalls.Node::id).collect(Collectors.toSet()));
         CompletionStage<List<List<Aged>>> cached = null;
         for (NodeCalls.Node node : nodes) {
-            if (node.core() && node.reachable() && !node.name().equals(calls.self()) && supplied.add(node.id())) {
+            if (keepsCopies(node) && node.reachable() && !node.name().equals(calls.self()) && supplied.add(node.id())) {
                 if (cached == null) {
                     cached = CompletableFuture.supplyAsync(this::cachedParts, executor);
                 }
@@ -118,7 +158,7 @@ final class SessionCopies {
     private CompletionStage<Boolean> send(String node, List<List<Aged>> parts) {
         CompletionStage<Boolean> sent = CompletableFuture.completedFuture(true);
         for (List<Aged> part : parts) {
-            sent = sent.thenCompose(done -> calls.call(node, SUPPLY, new Supply(part), TIMEOUT));
+            sent = sent.thenCompose(done -> calls.call(node, supplyTopic, new Supply(part), TIMEOUT));
         }
         return sent;
     }
@@ -156,6 +196,13 @@ final class SessionCopies {
     /** This node's copy. Does not count as a use. */
     @Nullable
     Copy local(SessionKey key) {
+        Copy copy = own(key);
+        return copy != null ? copy : former.apply(key);
+    }
+
+    /** The same, but only in this scope. */
+    @Nullable
+    Copy own(SessionKey key) {
         Copy cached = cache.peek(key, System.nanoTime());
         return cached != null ? cached : file.find(key, System.currentTimeMillis());
     }
@@ -167,25 +214,27 @@ final class SessionCopies {
     CompletionStage<Optional<String>> find(SessionKey key) {
         Request request = new Request(key.upstream(), key.key());
         List<NodeCalls.Node> cores =
-                calls.nodes().stream().filter(NodeCalls.Node::core).toList();
+                calls.nodes().stream().filter(this::keepsCopies).toList();
         List<String> reachable = cores.stream()
                 .filter(NodeCalls.Node::reachable)
                 .map(NodeCalls.Node::name)
                 .toList();
         Queue<Reply> replies = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> enough = new CompletableFuture<>();
-        calls.gather(reachable, core -> calls.call(core, FIND, request, TIMEOUT).thenApply(reply -> {
-                    replies.add(reply);
-                    if (replies.size() * 2 > cores.size()) {
-                        if (newest(replies).isPresent()) {
-                            enough.complete(null);
-                        }
-                        enough.completeOnTimeout(null, STRAGGLER_MILLIS, TimeUnit.MILLISECONDS);
-                    } else if (reply.copy() != null) {
-                        enough.completeOnTimeout(null, MAJORITY_MILLIS, TimeUnit.MILLISECONDS);
-                    }
-                    return reply;
-                }))
+        calls.gather(reachable, core -> calls.call(core, findTopic, request, TIMEOUT)
+                        .thenApply(reply -> {
+                            replies.add(reply);
+                            if (replies.size() * 2 > cores.size()) {
+                                if (newest(replies).isPresent()) {
+                                    enough.complete(null);
+                                }
+                                enough.completeOnTimeout(
+                                        null, STRAGGLER_MILLIS + roundTrip().toMillis(), TimeUnit.MILLISECONDS);
+                            } else if (reply.copy() != null) {
+                                enough.completeOnTimeout(null, MAJORITY_MILLIS, TimeUnit.MILLISECONDS);
+                            }
+                            return reply;
+                        }))
                 .thenRun(() -> enough.complete(null));
         return enough.thenCompose(done -> {
             boolean hasMajority = replies.size() * 2 > cores.size();

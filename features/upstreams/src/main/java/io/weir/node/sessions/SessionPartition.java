@@ -110,7 +110,7 @@ final class SessionPartition {
             recalling.add(agent.path().address());
             agent.tell(new SessionDeskMessage.Recall(partition, self));
         });
-        timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
+        timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND.plus(copies.roundTrip()));
         return recalling();
     }
 
@@ -225,7 +225,10 @@ final class SessionPartition {
         if (others > 0) {
             // One copy survives a crash. A session that moves must change wherever it is cached.
             pendingReplies.put(sequence, new PendingReply(reply, assign.lost() == null ? 1 : others));
-            timers.startSingleTimer(sequence, new SessionPartitionCommand.NotRemembered(sequence), REMEMBER_BOUND);
+            timers.startSingleTimer(
+                    sequence,
+                    new SessionPartitionCommand.NotRemembered(sequence),
+                    REMEMBER_BOUND.plus(copies.roundTrip()));
         } else {
             reply.run();
         }

@@ -1,6 +1,7 @@
 package io.weir.node.sessions;
 
 import io.weir.protocol.admin.SessionsView;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -31,6 +32,11 @@ public interface SessionService {
                 assign(upstream, key, endpoint, assigned, loop, replaced -> then.run());
             }
         });
+    }
+
+    /** The sessions of this node's region; empty unless regions are in effect. Allocates nothing. */
+    default Optional<SessionService> ofRegion() {
+        return Optional.empty();
     }
 
     /** Learned session inspection for the admin API. Thread-safe. */

@@ -51,6 +51,15 @@ public final class StickyFilter implements Filter {
         return upstream.model().sticky().orElse(null) instanceof Sticky.Learned learned ? learned : null;
     }
 
+    static boolean isRegional(@Nullable UpstreamPlan upstream) {
+        Sticky.Learned learned = upstream == null ? null : learned(upstream);
+        return learned != null && learned.scope().isRegional();
+    }
+
+    private SessionService sessionsOf(UpstreamPlan upstream) {
+        return isRegional(upstream) ? sessionService.ofRegion().orElse(sessionService) : sessionService;
+    }
+
     @Override
     public Outcome onRequest(FilterContext context) {
         CoreContext exchange = CoreContext.of(context);
@@ -65,7 +74,7 @@ public final class StickyFilter implements Filter {
         for (int i = 0; i < split.upstreams().length; i++) {
             UpstreamPlan upstream = split.upstreams()[i];
             String key = split.hasWeight(i) ? sessionKey(exchange, upstream) : null;
-            String cached = key == null ? null : sessionService.cached(upstream.name(), key);
+            String cached = key == null ? null : sessionsOf(upstream).cached(upstream.name(), key);
             if (cached != null && !cached.equals(SessionTable.ELSEWHERE)) {
                 exchange.sendTo(upstream);
                 return true;
@@ -80,28 +89,30 @@ public final class StickyFilter implements Filter {
         for (int i = from; i < split.upstreams().length; i++) {
             UpstreamPlan upstream = split.upstreams()[i];
             String key = sessionKey(exchange, upstream);
-            String cached = key == null ? null : sessionService.cached(upstream.name(), key);
+            String cached = key == null ? null : sessionsOf(upstream).cached(upstream.name(), key);
             if (key != null && !SessionTable.ELSEWHERE.equals(cached)) {
                 boolean hasWeight = split.hasWeight(i);
                 int index = i;
                 // A session at an upstream without weight ends, or the client would go back when the weight returns.
-                sessionService.assign(upstream.name(), key, SessionTable.ELSEWHERE, null, exchange.loop(), found -> {
-                    boolean isHere = !found.equals(SessionTable.ELSEWHERE);
-                    if (isHere && hasWeight) {
-                        exchange.sendTo(upstream);
-                    }
-                    if (isHere && !hasWeight) {
-                        sessionService.assign(
-                                upstream.name(),
-                                key,
-                                SessionTable.ELSEWHERE,
-                                found,
-                                exchange.loop(),
-                                ended -> exchange.resume(findUpstream(exchange, index + 1)));
-                    } else {
-                        exchange.resume(isHere ? findEndpoint(exchange) : findUpstream(exchange, index + 1));
-                    }
-                });
+                sessionsOf(upstream)
+                        .assign(upstream.name(), key, SessionTable.ELSEWHERE, null, exchange.loop(), found -> {
+                            boolean isHere = !found.equals(SessionTable.ELSEWHERE);
+                            if (isHere && hasWeight) {
+                                exchange.sendTo(upstream);
+                            }
+                            if (isHere && !hasWeight) {
+                                sessionsOf(upstream)
+                                        .assign(
+                                                upstream.name(),
+                                                key,
+                                                SessionTable.ELSEWHERE,
+                                                found,
+                                                exchange.loop(),
+                                                ended -> exchange.resume(findUpstream(exchange, index + 1)));
+                            } else {
+                                exchange.resume(isHere ? findEndpoint(exchange) : findUpstream(exchange, index + 1));
+                            }
+                        });
                 return Outcome.WAIT;
             }
         }
@@ -121,12 +132,16 @@ public final class StickyFilter implements Filter {
         String key = sessionKey(exchange, exchange.upstream());
         SessionLearner.IssuedKey issued = issuedKeys.get(learned(upstream));
         if (issued != null) {
-            new SessionLearner(sessionService, exchange, issued, key).watch();
+            new SessionLearner(sessionsOf(upstream), exchange, issued, key).watch();
         }
         if (key == null) {
             return Outcome.CONTINUE;
         }
-        String cached = sessionService.cached(upstream.name(), key);
+        String cached = sessionsOf(upstream).cached(upstream.name(), key);
+        SessionService near = sessionService.ofRegion().orElse(null);
+        if (near != null && !isRegional(upstream)) {
+            return new SessionAcrossRegions(sessionService, near, exchange, key).find(cached);
+        }
         if (cached != null && Eligibility.keepsSession(upstream, cached)) {
             exchange.stickTo(cached);
             return Outcome.CONTINUE;
@@ -156,8 +171,9 @@ public final class StickyFilter implements Filter {
         CoreContext exchange = CoreContext.of(context);
         hasCachedSession(exchange);
         String key = sessionKey(exchange, exchange.upstream());
-        String cached =
-                key == null ? null : sessionService.cached(exchange.upstream().name(), key);
+        String cached = key == null
+                ? null
+                : sessionsOf(exchange.upstream()).cached(exchange.upstream().name(), key);
         if (cached != null && !cached.equals(SessionTable.ELSEWHERE)) {
             exchange.stickTo(cached);
             note.accept("the sticky session is at " + cached);
@@ -175,7 +191,7 @@ public final class StickyFilter implements Filter {
             String proposed,
             @Nullable String lost,
             boolean again) {
-        sessionService.assign(upstream.name(), key, proposed, lost, exchange.loop(), assigned -> {
+        sessionsOf(upstream).assign(upstream.name(), key, proposed, lost, exchange.loop(), assigned -> {
             boolean kept = assigned.equals(proposed) || Eligibility.keepsSession(upstream, assigned);
             if (!kept && again) {
                 assign(exchange, upstream, key, proposed, assigned, false);

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,7 @@ class ClusterSessionsTest {
                         system,
                         ClusterCalls.start(system),
                         upstream -> 600_000,
+                        upstream -> false,
                         directory.resolve("sessions-" + nodes.size()),
                         capacities.get(nodes.size()))))) {
             for (ClusterSessions node : nodes) {
@@ -209,7 +211,7 @@ class ClusterSessionsTest {
             assign(nodes.get(0), neighbour, "a:1", null);
             Await.until(() -> "the owner runs", () -> count(nodes.get(0)) == 1);
 
-            new SessionArbiter(cluster.system(0), () -> agents.get(0))
+            new SessionArbiter(cluster.system(0), () -> agents.get(0), () -> Duration.ZERO)
                     .choose(new SessionMessage.Session("u", "k", "first:1", 60_000))
                     .toCompletableFuture()
                     .join();

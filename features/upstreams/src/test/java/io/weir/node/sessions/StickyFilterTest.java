@@ -2,6 +2,7 @@ package io.weir.node.sessions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.Reach;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.UpstreamPlan;
@@ -11,8 +12,11 @@ import io.weir.policy.api.Filter.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -147,6 +151,65 @@ final class StickyFilterTest {
         exchange.chooseTarget(TestUpstream.weights(1).plan());
         assertThat(filter.onRequest(exchange)).as("that one learns no sessions").isEqualTo(Outcome.CONTINUE);
         assertThat(Objects.requireNonNull(exchange.target())).isNotEqualTo(upstream);
+    }
+
+    @Test
+    void aRegionMovesASessionOfTheGatewayOnlyWhenItLosesTheEndpointThatItUsed() {
+        Map<String, String> shared = new HashMap<>(Map.of("s1", "10.9.9.9:80"));
+        SessionService region = new MapSessions(new HashMap<>(), Optional.empty());
+        StickyFilter far = new StickyFilter(
+                new MapSessions(shared, Optional.of(region)), new UpstreamPlan[] {upstream}, new byte[0]);
+        assertThat(endpointOf(far, 1)).isEqualTo(TestUpstream.id(1));
+        assertThat(endpointOf(far, 2)).as("the substitute stays").isEqualTo(TestUpstream.id(1));
+        upstream.endpoints()[0].status().setUsable(false);
+        assertThat(endpointOf(far, 2)).isEqualTo(TestUpstream.id(2));
+        assertThat(shared).containsEntry("s1", "10.9.9.9:80");
+
+        shared.put("s1", TestUpstream.id(3));
+        assertThat(endpointOf(far, 4)).isEqualTo(TestUpstream.id(3));
+        upstream.endpoints()[0].status().setUsable(true);
+        upstream.endpoints()[2].status().setUsable(false);
+        assertThat(endpointOf(far, 4)).isEqualTo(TestUpstream.id(4));
+        assertThat(shared).containsEntry("s1", TestUpstream.id(4));
+    }
+
+    @Test
+    void aRegionalKeyLeavesTheSessionsOfTheGatewayAlone() {
+        UpstreamPlan regional = TestUpstream.weights(1)
+                .sticky(new Sticky.Learned(
+                        new RequestKey(RequestKey.Kind.HEADER, "X-Session"), Duration.ofMinutes(1), Reach.REGION))
+                .plan();
+        MapSessions region = new MapSessions(new HashMap<>(), Optional.empty());
+        MapSessions gateway = new MapSessions(new HashMap<>(), Optional.of(region));
+        new StickyFilter(gateway, new UpstreamPlan[] {regional}, new byte[0])
+                .onRequest(TestExchange.to(regional, WITH_KEY).proposing(regional.endpoints()[0]));
+        assertThat(region.endpoints()).containsOnlyKeys("s1");
+        assertThat(gateway.endpoints()).isEmpty();
+    }
+
+    private @Nullable String endpointOf(StickyFilter sticky, int proposed) {
+        TestExchange exchange = TestExchange.to(upstream, WITH_KEY).proposing(upstream.endpoints()[proposed - 1]);
+        sticky.onRequest(exchange);
+        return exchange.stuckTo();
+    }
+
+    private record MapSessions(Map<String, String> endpoints, Optional<SessionService> ofRegion)
+            implements SessionService {
+        @Override
+        public @Nullable String cached(String upstream, String key) {
+            return endpoints.get(key);
+        }
+
+        @Override
+        public void assign(
+                String upstream,
+                String key,
+                String proposed,
+                @Nullable String lost,
+                Executor loop,
+                Consumer<String> then) {
+            then.accept(endpoints.merge(key, proposed, (old, next) -> old.equals(lost) ? next : old));
+        }
     }
 
     private TestExchange exchange(String head) {

@@ -36,6 +36,7 @@ final class CoordinatorTerm {
     private String other = "";
     private long otherUntilNanos;
 
+    private long roundTripNanos;
     private long neededUntilNanos;
     private long sentNanos;
     /** Promises for earlier candidacies do not count. */
@@ -70,6 +71,10 @@ final class CoordinatorTerm {
     void members(List<String> allCores) {
         cores = allCores;
         votes.keySet().retainAll(allCores);
+    }
+
+    void setRoundTrip(long nanos) {
+        roundTripNanos = nanos;
     }
 
     boolean isElected(long nowNanos) {
@@ -133,7 +138,9 @@ final class CoordinatorTerm {
             return SlotNode.NEVER;
         }
         return rival(nowNanos).isEmpty() && cores.contains(self)
-                ? Math.max(0, sentNanos + (isElected(nowNanos) ? RENEW : RETRY) - nowNanos)
+                ? Math.max(
+                        0,
+                        sentNanos + (isElected(nowNanos) ? RENEW : Math.min(RENEW, RETRY + roundTripNanos)) - nowNanos)
                 : RETRY;
     }
 

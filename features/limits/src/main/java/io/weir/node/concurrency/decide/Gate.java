@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * compare-and-set each. All else is for the control side.
  */
 final class Gate implements Slot {
-    /** A request in excess waits this long for a slot that may be on its way, unless others were just rejected. */
+    /** A request in excess waits this long, and two round trips, for a slot that may be on its way, unless others were just rejected. */
     private static final long GRACE_NANOS = 50 * SlotTimes.MILLISECOND;
 
     private static final long REJECTING_NANOS = 1000 * SlotTimes.MILLISECOND;
@@ -153,7 +153,8 @@ final class Gate implements Slot {
         }
         if (queue.size() <= room()) {
             withinQueueNanos = nowNanos;
-        } else if (nowNanos - rejectUntilNanos < 0 || nowNanos - withinQueueNanos >= GRACE_NANOS) {
+        } else if (nowNanos - rejectUntilNanos < 0
+                || nowNanos - withinQueueNanos >= GRACE_NANOS + 2 * table.inbox.roundTripNanos) {
             rejectUntilNanos = nowNanos + REJECTING_NANOS;
             while (queue.size() > room()) {
                 queue.removeLast().reject(Verdict.QUEUE_FULL);

@@ -54,7 +54,17 @@ public final class GateTable {
      * @param max 0 without a limit
      * @param held the requests that wait for the end of a hold
      */
-    public record Counts(int max, int active, int queued, int held, long rejected) {}
+    public record Counts(int max, int active, int queued, int held, long rejected) {
+        /** Of one limit in both scopes. The busier one has the current maximum. */
+        public Counts plus(Counts other) {
+            return new Counts(
+                    other.active >= active ? other.max : max,
+                    active + other.active,
+                    queued + other.queued,
+                    held + other.held,
+                    rejected + other.rejected);
+        }
+    }
 
     public GateTable(String name, SlotInbox inbox) {
         this(name, inbox, false);

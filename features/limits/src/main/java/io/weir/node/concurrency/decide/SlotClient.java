@@ -98,6 +98,10 @@ final class SlotClient {
         }
     }
 
+    void assumeIsolated() {
+        isolated = true;
+    }
+
     Gate gate(SlotRequest request, Concurrency limit, long nowNanos) {
         Gate gate = request.table.find(request.key);
         if (gate == null) {
@@ -264,7 +268,7 @@ final class SlotClient {
     }
 
     private void search(long nowNanos) {
-        if (nowNanos - sentNanos < FIND_AFTER || nowNanos - foundNanos < FIND_INTERVAL) {
+        if (nowNanos - sentNanos < FIND_AFTER + inbox.roundTripNanos || nowNanos - foundNanos < FIND_INTERVAL) {
             return;
         }
         searchedNanos += Math.min(nowNanos - foundNanos, FIND_AFTER);

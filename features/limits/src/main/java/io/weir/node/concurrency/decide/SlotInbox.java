@@ -13,6 +13,9 @@ public final class SlotInbox {
     /** No slot of this node may be taken from then on. */
     volatile long leaseEndNanos;
 
+    /** The longest to any other member. Control side only. */
+    long roundTripNanos;
+
     private final Runnable wake;
 
     /** @param wake causes a {@link SlotNode#step} */

@@ -100,6 +100,22 @@ public final class SlotNode {
         client.majority(reached, nowNanos);
     }
 
+    /** This node is known to have no majority, and uses its fallback shares without looking for a coordinator first. */
+    public void assumeIsolated() {
+        client.assumeIsolated();
+    }
+
+    /** @param nanos the longest to any other member */
+    public void roundTrip(long nanos) {
+        inbox.roundTripNanos = nanos;
+        term.setRoundTrip(nanos);
+    }
+
+    /** The queue and the rate of a hold are divided among so many nodes, also those of other regions. Call after {@link #members}. */
+    public void shareHoldsAmong(int count) {
+        members = Math.max(1, count);
+    }
+
     /** This node stops. It gives up its unused slots, and hands over if it is the coordinator. */
     public void leave(String successor, long nowNanos) {
         if (term.mayGrant(ledger::hasAllKeysOf, nowNanos)) {

@@ -191,7 +191,7 @@ final class CopyWriter {
     }
 
     /** The copies to send now. Changes are collected while a witness's previous copy is under way. */
-    List<Addressed> copies(Source source, long nowNanos) {
+    List<Addressed> copies(Source source, long roundTripNanos, long nowNanos) {
         if (!isUnconfirmed()) {
             return List.of();
         }
@@ -199,7 +199,7 @@ final class CopyWriter {
         for (Map.Entry<String, Witness> entry : witnesses.entrySet()) {
             Witness witness = entry.getValue();
             boolean whole = witness.confirmed < wholeVersion;
-            long resend = isHolding() && !whole ? RESEND_NANOS : 5 * RESEND_NANOS;
+            long resend = roundTripNanos + (isHolding() && !whole ? RESEND_NANOS : 5 * RESEND_NANOS);
             if (witness.confirmed == version
                     || witness.confirmed < witness.sent && nowNanos - witness.sentNanos < resend + witness.transferNanos
                     || !window.hasRoom(entry.getKey(), isHolding(), nowNanos)) {
@@ -212,7 +212,7 @@ final class CopyWriter {
                 oversized = true;
                 suspended = true;
                 startOver();
-                out.addAll(copies(source, nowNanos));
+                out.addAll(copies(source, roundTripNanos, nowNanos));
                 break;
             }
             long bytes = state.map(HandoverState::bytes).orElse(0L);

@@ -280,27 +280,33 @@ public final class LimitCell {
         final long tokens;
         final long askSentNanos;
         final long expiresNanos;
+        final long roundTripNanos;
 
         /** The bucket's unleased tokens at grant time. */
         final long rest;
 
-        /** The renewal time: half the lifetime. */
+        /** The renewal time: half the lifetime, and earlier for a far owner. */
         final long askAfterNanos;
 
-        /** The renewal threshold: a quarter of the tokens. */
+        /** The renewal threshold: a quarter of the tokens, and those that a round trip will use. */
         final long askBelow;
 
         private volatile long left;
         private volatile boolean called;
 
-        Lease(long id, long tokens, long askSentNanos, long lifeNanos, long rest) {
+        Lease(long id, long tokens, long askSentNanos, long lifeNanos, long rest, long roundTripNanos) {
+            this.roundTripNanos = roundTripNanos;
             this.id = id;
             this.tokens = tokens;
             this.askSentNanos = askSentNanos;
             this.rest = rest;
             this.expiresNanos = askSentNanos + lifeNanos;
-            this.askAfterNanos = askSentNanos + lifeNanos / 2;
-            this.askBelow = tokens / 4;
+            this.askAfterNanos = askSentNanos + (lifeNanos - roundTripNanos) / 2;
+            this.askBelow = tokens / 4
+                    + 3
+                            * tokens
+                            * Math.min(roundTripNanos, lifeNanos)
+                            / (4 * (LeaseDemand.HORIZON_NANOS + roundTripNanos));
             this.left = tokens;
         }
 
@@ -413,10 +419,10 @@ public final class LimitCell {
             deniedSeen = deniedEver;
         }
 
-        /** The estimated arrivals within {@link #HORIZON_NANOS}. */
-        long expected(long nowNanos) {
+        /** The estimated arrivals within the horizon. */
+        long expected(long horizonNanos, long nowNanos) {
             double passed = Math.max(0, nowNanos - decayedNanos);
-            decayed = decayed * Math.exp(-passed / HORIZON_NANOS) + arrivals;
+            decayed = decayed * Math.exp(-passed / (double) horizonNanos) + arrivals;
             decayedNanos = nowNanos;
             arrivals = 0;
             return (long) Math.ceil(decayed);

@@ -1,6 +1,8 @@
 package io.weir.node.limits.decide;
 
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -13,6 +15,7 @@ import java.util.stream.Collectors;
  * @param neighbours those in this node's zone, if it has one
  * @param ended those that were downed because their process is gone
  * @param departing whether this node is leaving or down
+ * @param regional whether they are those of one region, where only the {@link RegionOwner} has a vote
  */
 public record LimitMembers(
         Set<String> all,
@@ -21,13 +24,29 @@ public record LimitMembers(
         Set<String> edges,
         Set<String> neighbours,
         Set<String> ended,
-        boolean departing) {
+        boolean departing,
+        boolean regional) {
 
     static final LimitMembers NONE =
-            new LimitMembers(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), false);
+            new LimitMembers(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), false, false);
 
     /** The core nodes that are no longer joining. */
     Set<String> cores() {
         return joined.stream().filter(member -> !edges.contains(member)).collect(Collectors.toSet());
+    }
+
+    /**
+     * For a region that has started while cut off. Two core nodes that never reply stand for the others, so that this node finds no
+     * majority, and its region takes only a part of each limit.
+     */
+    public LimitMembers withAbsentCores() {
+        return new LimitMembers(
+                withAbsent(all), withAbsent(joined), serving, edges, neighbours, ended, departing, regional);
+    }
+
+    private static Set<String> withAbsent(Set<String> members) {
+        Set<String> more = new TreeSet<>(members);
+        more.addAll(List.of("absent-1", "absent-2"));
+        return more;
     }
 }

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * One member's part in the limit protocol: its leases, the owners that are placed on it, and the copies that it keeps. Call
@@ -64,6 +65,7 @@ public final class LimitNode {
     private OwnerDirectory directory = new OwnerDirectory();
     private LimitMembers members = LimitMembers.NONE;
 
+    private ToLongFunction<String> roundTrips = member -> 0;
     private long sweptNanos;
     private long watchedNanos;
 
@@ -97,6 +99,20 @@ public final class LimitNode {
         return pings.claimChanged(awaited, nowNanos);
     }
 
+    /** @param nanos the current round trip to a member's region; 0 within this one */
+    public void roundTrips(ToLongFunction<String> nanos) {
+        roundTrips = nanos;
+    }
+
+    /** This node is known to have no majority, and uses its shares without seeking one first. */
+    public void assumeIsolated(long nowNanos) {
+        leases.membership().assumeIsolated(nowNanos);
+    }
+
+    boolean isRecovering() {
+        return owners.isRecovering();
+    }
+
     public void members(LimitMembers current, long nowNanos) {
         if (current.equals(members)) {
             return;
@@ -108,7 +124,9 @@ public final class LimitNode {
         if (!current.cores().equals(members.cores())) {
             search.restart();
         }
-        if (!members.cores().isEmpty() && Collections.disjoint(members.cores(), current.cores())) {
+        if (!current.regional()
+                && !members.cores().isEmpty()
+                && Collections.disjoint(members.cores(), current.cores())) {
             // An edge node can outlive all core nodes. The cluster that they form next numbers its owners and leases
             // anew.
             directory = new OwnerDirectory();
@@ -225,6 +243,7 @@ public final class LimitNode {
         List<Pong> held = new ArrayList<>();
         BitSet onCredit = new BitSet();
         if (claim != null && !fenced) {
+            long roundTrip = roundTrips.applyAsLong(member);
             for (Claimed one : claim.partitions()) {
                 Ping ping = new Ping(
                         one.partition(),
@@ -241,6 +260,7 @@ public final class LimitNode {
                     continue;
                 }
                 leases.credits().ownedBy(member, one.partition());
+                leases.owner(one.partition()).roundTripNanos = roundTrip;
                 onCredit.set(one.partition(), received.credit() && one.mode() == Mode.CREDIT);
                 if (one.report()) {
                     held.add(pong.get());
@@ -306,6 +326,11 @@ public final class LimitNode {
             sweptNanos = nowNanos;
             leases.forgetIdle(nowNanos);
             copies.forgetIdle(nowNanos);
+            long longest = 0;
+            for (String member : members.all()) {
+                longest = Math.max(longest, roundTrips.applyAsLong(member));
+            }
+            owners.setRoundTrip(longest);
             owners.sweep(nowNanos);
         }
     }

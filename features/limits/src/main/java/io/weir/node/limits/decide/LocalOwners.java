@@ -36,7 +36,8 @@ final class LocalOwners {
     private final Set<Owner> waiting = new LinkedHashSet<>();
 
     private int count;
-    private Set<String> neighbours = Set.of();
+    private LimitMembers members = LimitMembers.NONE;
+    private long roundTripNanos;
 
     /** The rest of the node. */
     interface Listener {
@@ -90,15 +91,15 @@ final class LocalOwners {
 
     void members(LimitMembers members, long nowNanos) {
 
-        neighbours = members.neighbours();
-        forEach(owner -> owner.state.setNeighbours(neighbours));
+        this.members = members;
+        forEach(owner -> owner.state.setWitnesses(members));
         sweep(nowNanos);
     }
 
     void add(OwnerState state, long sinceNanos, long nowNanos) {
         release(state.partition(), Long.MAX_VALUE, nowNanos);
         Owner owner = new Owner(state, sinceNanos);
-        state.setNeighbours(neighbours);
+        state.setWitnesses(members);
         state.share(slowCapacity, copyWindow);
         owners[state.partition()] = owner;
         count++;
@@ -225,6 +226,14 @@ final class LocalOwners {
         }
     }
 
+    boolean isRecovering() {
+        return waiting.stream().anyMatch(owner -> owner.state.isRecovering());
+    }
+
+    void setRoundTrip(long nanos) {
+        roundTripNanos = nanos;
+    }
+
     boolean isWaiting() {
         return !waiting.isEmpty();
     }
@@ -266,6 +275,7 @@ final class LocalOwners {
     }
 
     private void update(Owner owner, long nowNanos) {
+        owner.state.setRoundTrip(roundTripNanos);
         heartbeats.feed(owner.state, owner.sinceNanos, nowNanos);
         boolean recovering = owner.state.isRecovering();
         owner.state.advance(nowNanos);

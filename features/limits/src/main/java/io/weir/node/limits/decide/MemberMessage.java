@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the {@link LimitNode}s of two members send each other. Messages may be lost, delayed, duplicated or reordered. */
-public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberMessage.Pings, MemberMessage.Pongs {
+public sealed interface MemberMessage
+        permits LeaseMessage, TakeoverMessage, CopyMessage, MemberMessage.Pings, MemberMessage.Pongs {
 
     /**
      * One {@linkplain LeaseMessage.Ping ping} for each partition that the sender owns.

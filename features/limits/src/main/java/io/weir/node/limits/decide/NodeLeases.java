@@ -74,7 +74,7 @@ public final class NodeLeases {
     private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
     private final Set<LimitCell> asking = new LinkedHashSet<>();
     private final Queue<Installed> installed = new ArrayDeque<>();
-    private final NodeCounts counts = new NodeCounts();
+    private final NodeCounts counts;
     private List<LeaseMessage> outbox = new ArrayList<>();
     private int cells;
     private long keyBytes;
@@ -98,6 +98,11 @@ public final class NodeLeases {
 
     /** @param poke called by any thread when {@link #process} has something to do */
     public NodeLeases(String self, LimitTimes times, Runnable poke) {
+        this(self, times, new NodeCounts(), poke);
+    }
+
+    public NodeLeases(String self, LimitTimes times, NodeCounts counts, Runnable poke) {
+        this.counts = counts;
         this.membership = new MembershipState(self, times);
         this.times = times;
         this.owners = new OwnerTracker(membership, times);
@@ -180,7 +185,7 @@ public final class NodeLeases {
             demand.spent(lease.left());
         }
         demand.denied(cell.denied());
-        if (demand.asking && !isResendDue(demand, nowNanos)) {
+        if (demand.asking && !isResendDue(cell, nowNanos)) {
             return;
         }
         long wanted = isWorthAsking(cell, nowNanos) ? wanted(cell, left, nowNanos) : 0;
@@ -195,8 +200,10 @@ public final class NodeLeases {
         }
     }
 
-    private boolean isResendDue(LeaseDemand demand, long nowNanos) {
-        return nowNanos - demand.askedNanos >= times.askAgainAfter(demand.askedNanos - demand.unansweredNanos);
+    private boolean isResendDue(LimitCell cell, long nowNanos) {
+        LeaseDemand demand = cell.demand;
+        return nowNanos - demand.askedNanos
+                >= cell.owner.roundTripNanos + times.askAgainAfter(demand.askedNanos - demand.unansweredNanos);
     }
 
     private boolean isWorthAsking(LimitCell cell, long nowNanos) {
@@ -209,9 +216,30 @@ public final class NodeLeases {
     private long wanted(LimitCell cell, long left, long nowNanos) {
         LeaseDemand demand = cell.demand;
         boolean lately = demand.everAsked && nowNanos - demand.askedNanos < times.lease();
-        long expected = demand.expected(nowNanos);
+        long expected = demand.expected(horizon(cell), nowNanos);
+        if (lately && cell.owner.roundTripNanos > 0) {
+            return wantedFromAfar(cell, expected, left);
+        }
         long ahead = lately ? ahead(cell.key.limit(), expected) : 0;
         return Math.min(cell.key.limit().burst(), Math.max(demand.waiting, ahead) - left);
+    }
+
+    /** For how long a lease should last: until the next one can arrive. */
+    private static long horizon(LimitCell cell) {
+        return LeaseDemand.HORIZON_NANOS + cell.owner.roundTripNanos;
+    }
+
+    /**
+     * The lease size for an owner in another region. An equal part of the bucket would not last for a round trip, so a node's part follows
+     * its part of the rate. What is left of the current lease will be spent before the reply arrives.
+     */
+    private long wantedFromAfar(LimitCell cell, long expected, long left) {
+        LimitSpec limit = cell.key.limit();
+        double partOfRate = Math.min(1, expected * 1e9 / horizon(cell) / limit.ratePerSecond());
+        long ahead = Math.min(expected, (long) (partOfRate * (double) limit.burst() / 4));
+        return Math.min(
+                limit.burst(),
+                Math.max(0, cell.demand.waiting - left) + (ahead < MIN_AHEAD || left >= ahead ? 0 : ahead));
     }
 
     /** All nodes together prefetch at most a quarter of the bucket, because leased capacity does not refill. */
@@ -227,7 +255,7 @@ public final class NodeLeases {
             demand.returnedLease = leaseId;
             demand.returnedTokens = 0;
         }
-        if (!demand.asking || nowNanos - demand.firstAskedNanos >= times.askAnew()) {
+        if (!demand.asking || nowNanos - demand.firstAskedNanos >= times.askAnew() + cell.owner.roundTripNanos) {
             demand.firstAskedNanos = nowNanos;
         }
         if (!demand.asking) {
@@ -330,7 +358,13 @@ public final class NodeLeases {
         if (grant.tokens() == 0 || grant.leaseId() <= cell.demand.lastLease) {
             return false;
         }
-        Lease fresh = new Lease(grant.leaseId(), grant.tokens(), grant.askSent(), grant.lifeNanos(), grant.rest());
+        Lease fresh = new Lease(
+                grant.leaseId(),
+                grant.tokens(),
+                grant.askSent(),
+                grant.lifeNanos(),
+                grant.rest(),
+                cell.owner.roundTripNanos);
         Lease old = cell.lease;
         cell.lease = fresh;
         if (old != null) {
@@ -373,7 +407,7 @@ public final class NodeLeases {
             installed.remove();
         }
         for (LimitCell cell : asking) {
-            if (isResendDue(cell.demand, nowNanos)) {
+            if (isResendDue(cell, nowNanos)) {
                 unanswered = true;
                 calls.add(cell);
             }
@@ -400,8 +434,9 @@ public final class NodeLeases {
         return oldest == null ? LimitNode.NEVER : Math.min(times.ping(), returnAt(oldest.lease()) - nowNanos);
     }
 
+    /** The lease of a far owner has lost a round trip of its life, and is used for longer. A late return still counts. */
     private long returnAt(Lease lease) {
-        return lease.expiresNanos - times.lease() / 5;
+        return lease.expiresNanos - Math.max(0, times.lease() / 5 - lease.roundTripNanos / 2);
     }
 
     boolean hasCells() {

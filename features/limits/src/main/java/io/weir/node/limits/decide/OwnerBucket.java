@@ -27,7 +27,7 @@ final class OwnerBucket {
     /** The retry delay when the next token's time is unknown. */
     private static final long RETRY_NANOS = 20_000_000;
 
-    /** Time allowed to return a lease before it is recalled again or written off. */
+    /** Time allowed to return a lease, beyond the round trip, before it is recalled again or written off. */
     private static final long RETURN_NANOS = 80_000_000;
 
     private static final int MAX_RECALLS = 2;
@@ -280,6 +280,18 @@ final class OwnerBucket {
         return new Decision(taken, taken < wanted && tokens < 1 ? pause() : 0);
     }
 
+    /**
+     * As {@link #take}, where each further message costs a long round trip. A nearly empty bucket grants nothing in advance, which it would
+     * have to recall. If it cannot cover the waiting requests, the rest is denied instead of queuing for the next grant.
+     */
+    Decision takeAcrossRegions(Ask ask, long nowNanos) {
+        boolean isLow = tokens + (double) leased < capacity / 4;
+        boolean lacks = isLow && (double) ask.waiting() > tokens;
+        Decision decision = take(
+                ask.node(), isLow ? Math.min(ask.wanted(), Math.max(1, ask.waiting())) : ask.wanted(), 0, nowNanos);
+        return lacks ? new Decision(decision.tokens(), pause()) : decision;
+    }
+
     /** At least one token, so that a node with little demand does not starve. */
     private long fairShare(String node, long wanted, long whole, long nowNanos) {
         demands.values().removeIf(demand -> nowNanos - demand.atNanos() > DEMAND_NANOS);
@@ -386,17 +398,17 @@ final class OwnerBucket {
      * @param exceptLease the requesting node's own
      * @param recall receives each lease to recall now
      */
-    boolean awaitsReturns(long exceptLease, long nowNanos, Consumer<GrantedLease> recall) {
+    boolean awaitsReturns(long exceptLease, long roundTripNanos, long nowNanos, Consumer<GrantedLease> recall) {
         boolean awaits = false;
         for (int i = 0; i < loans.size(); i++) {
             GrantedLease loan = loans.get(i);
             if (!loan.spare()
                     || loan.id() == exceptLease
-                    || loan.recalls() >= MAX_RECALLS && isOverdue(loan, nowNanos)) {
+                    || loan.recalls() >= MAX_RECALLS && isOverdue(loan, roundTripNanos, nowNanos)) {
                 continue;
             }
             awaits = true;
-            if (loan.recalls() == 0 || isOverdue(loan, nowNanos)) {
+            if (loan.recalls() == 0 || isOverdue(loan, roundTripNanos, nowNanos)) {
                 loans.set(i, loan.recalled(nowNanos));
                 recall.accept(loan);
             }
@@ -404,8 +416,8 @@ final class OwnerBucket {
         return awaits;
     }
 
-    private static boolean isOverdue(GrantedLease loan, long nowNanos) {
-        return nowNanos - loan.recalledNanos() >= RETURN_NANOS;
+    private static boolean isOverdue(GrantedLease loan, long roundTripNanos, long nowNanos) {
+        return nowNanos - loan.recalledNanos() >= RETURN_NANOS + roundTripNanos;
     }
 
     /** Defers a request until leases have been returned. */
@@ -421,12 +433,12 @@ final class OwnerBucket {
     }
 
     /** Removes and returns the deferred requests, except those no longer being resent. */
-    List<Ask> unpark(long nowNanos) {
+    List<Ask> unpark(long roundTripNanos, long nowNanos) {
         if (parked.isEmpty()) {
             return List.of();
         }
         List<Ask> asks = parked.stream()
-                .filter(one -> nowNanos - one.sinceNanos() < 2 * RETURN_NANOS)
+                .filter(one -> nowNanos - one.sinceNanos() < 2 * (RETURN_NANOS + roundTripNanos))
                 .map(Parked::ask)
                 .toList();
         parked = List.of();

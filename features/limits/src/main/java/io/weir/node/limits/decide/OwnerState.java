@@ -81,6 +81,13 @@ public final class OwnerState {
 
     private boolean frozen;
     private long nextLease;
+
+    /** The members that may keep copies, if they are not the voters. */
+    private @Nullable Set<String> witnesses;
+
+    /** The longest to any member. */
+    private long roundTripNanos;
+
     private OwnerMembers.@Nullable Roster roster;
 
     private OwnerState(
@@ -300,7 +307,7 @@ public final class OwnerState {
             credit.check(bucket);
             copies.changed(ask.key());
             if (bucket.tokens() < 0) {
-                bucket.awaitsReturns(0, nowNanos, loan -> recall(ask.key(), loan));
+                bucket.awaitsReturns(0, roundTripNanos, nowNanos, loan -> recall(ask.key(), loan));
             }
             return Optional.of(Grant.receipt(ask, incarnation));
         }
@@ -314,7 +321,7 @@ public final class OwnerState {
     /** Detects abandoned requests, which sharding buffers during a partition move and delivers together. */
     private boolean isGivenUp(Ask ask) {
         long echo = members.echo(ask.node());
-        return echo != Long.MIN_VALUE && echo - ask.askSent() >= times.askAnew();
+        return echo != Long.MIN_VALUE && echo - ask.askSent() >= times.askAnew() + roundTripNanos;
     }
 
     private Optional<Grant> decide(OwnerBucket bucket, Ask ask, long nowNanos) {
@@ -323,7 +330,9 @@ public final class OwnerState {
             return Optional.empty();
         }
         LimitSpec limit = ask.key().limit();
-        OwnerBucket.Decision decision = bucket.take(ask.node(), ask.wanted(), credit.reserve(limit), nowNanos);
+        OwnerBucket.Decision decision = roundTripNanos > 0 && credit.reserve(limit) == 0
+                ? bucket.takeAcrossRegions(ask, nowNanos)
+                : bucket.take(ask.node(), ask.wanted(), credit.reserve(limit), nowNanos);
         credit.asked(limit, members.current().size());
         if (decision.tokens() < ask.wanted() && credit.reserve(limit) > 0) {
             credit.close();
@@ -332,7 +341,7 @@ public final class OwnerState {
             // A prefetch must not cause denials.
             decision = new OwnerBucket.Decision(decision.tokens(), 0);
         } else if (decision.pauseNanos() > 0
-                && bucket.awaitsReturns(ask.leaseId(), nowNanos, loan -> recall(ask.key(), loan))) {
+                && bucket.awaitsReturns(ask.leaseId(), roundTripNanos, nowNanos, loan -> recall(ask.key(), loan))) {
             if (decision.tokens() == 0) {
                 bucket.park(ask, nowNanos);
                 return Optional.empty();
@@ -361,8 +370,9 @@ public final class OwnerState {
                 decision.tokens() > ask.waiting() || bucket.hasUnseenLease(ask)));
         credit.check(bucket);
         Grant grant = grant(ask, id, decision, life, (long) bucket.tokens());
-        boolean held =
-                limit.isSlow() && copies.hold(new Reply(ask.node(), grant), nowNanos + Math.min(life, times.askAnew()));
+        boolean held = limit.isSlow()
+                && copies.hold(
+                        new Reply(ask.node(), grant), nowNanos + Math.min(life, times.askAnew() + roundTripNanos));
         return held ? Optional.empty() : Optional.of(grant);
     }
 
@@ -388,7 +398,7 @@ public final class OwnerState {
     }
 
     private void replyToParked(OwnerBucket bucket, long nowNanos) {
-        for (Ask ask : bucket.unpark(nowNanos)) {
+        for (Ask ask : bucket.unpark(roundTripNanos, nowNanos)) {
             decide(bucket, ask, nowNanos).ifPresent(grant -> pendingMessages.add(new Reply(ask.node(), grant)));
         }
     }
@@ -403,9 +413,18 @@ public final class OwnerState {
         return out;
     }
 
-    /** Sets the members in this node's zone. */
-    void setNeighbours(Set<String> neighbours) {
-        copies.avoid(neighbours);
+    /** Sets where the copies of slow buckets go. */
+    void setWitnesses(LimitMembers current) {
+        copies.avoid(current.neighbours());
+        witnesses = current.regional() ? current.serving() : null;
+    }
+
+    private Set<String> witnesses() {
+        return witnesses != null ? witnesses : members.voters();
+    }
+
+    void setRoundTrip(long nanos) {
+        roundTripNanos = nanos;
     }
 
     /** Handles a witness's reply. */
@@ -428,16 +447,16 @@ public final class OwnerState {
             return List.of();
         }
         if (restoring != null) {
-            return restoring.requests(members.voters(), nowNanos);
+            return restoring.requests(witnesses(), nowNanos);
         }
         if (recovering) {
             return List.of();
         }
-        copies.update(members.voters(), member -> !member.equals(members.self()), !slowTimeline.hasSilentMembers());
+        copies.update(witnesses(), member -> !member.equals(members.self()), !slowTimeline.hasSilentMembers());
         if (copies.isHolding()) {
             pendingMessages.addAll(copies.release());
         }
-        return copies.copies(this::slowBuckets, nowNanos);
+        return copies.copies(this::slowBuckets, roundTripNanos, nowNanos);
     }
 
     private HandoverState slowBuckets(@Nullable Set<BucketKey> keys, long nowNanos) {
@@ -451,7 +470,7 @@ public final class OwnerState {
     }
 
     private void restore(CopyReader reader, long nowNanos) {
-        if (reader.isDone(members.voters(), nowNanos)) {
+        if (reader.isDone(witnesses(), nowNanos)) {
             restoring = null;
             reader.state().ifPresent(state -> {
                 slowTimeline = SilenceTimeline.of(state.slowTimeline(), reader.receivedNanos());

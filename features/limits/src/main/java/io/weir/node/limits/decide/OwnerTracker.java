@@ -145,6 +145,9 @@ final class OwnerTracker {
         /** Of the newest owner that has pinged. Control side only. */
         long incarnation;
 
+        /** To the region of that owner. Control side only. */
+        long roundTripNanos;
+
         /** Whether a share was active and then dropped, last at {@link #droppedNanos}. */
         private boolean dropped;
 
@@ -256,6 +259,15 @@ final class OwnerTracker {
         /** Whether this node has sought a majority in vain for T3. */
         boolean isIsolated(long nowNanos) {
             return inDoubt && nowNanos - isolatedSince() >= 0;
+        }
+
+        /** Shares begin with the tokens of two seconds, so that the first requests find some. */
+        void assumeIsolated(long nowNanos) {
+            if (!isIsolated(nowNanos)) {
+                confirmed = false;
+                doubtNanos = nowNanos - times.shareEnd() - OwnerCredit.MAX_FILL_NANOS;
+                inDoubt = true;
+            }
         }
 
         long isolatedSince() {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A member that has used this node's keys within {@link LimitTimes#rest} has shares of them, and is pinged all the time.
- *       An edge node must have used them often: for a few requests, pings would cost more than the requests.
+ *       An edge node must have used them often: for a few requests, pings would cost more than the requests. Within a region, all
+ *       members have shares while any uses the keys.
  *   <li>Any other member is pinged until it has confirmed this node's partitions, and that it has no shares of them.
  *   <li>While there are such pings, or while this node needs a majority, the core nodes are pinged too.
  * </ul>
@@ -292,7 +293,7 @@ final class PingSender {
     }
 
     private boolean hasShares(String member, Peer peer, long nowNanos) {
-        return peer.used && !heartbeats.isNew(member, nowNanos);
+        return (members.regional() ? nowNanos - usedUntilNanos < 0 : peer.used) && !heartbeats.isNew(member, nowNanos);
     }
 
     /** Whether the member has to be pinged for its own sake. */

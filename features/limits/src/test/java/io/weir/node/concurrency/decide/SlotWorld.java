@@ -37,6 +37,11 @@ final class SlotWorld {
     BiPredicate<Integer, Integer> isCut = (from, to) -> false;
 
     int messages;
+
+    /** Nodes are dealt out to so many regions in a row, 20 to 250 ms apart. */
+    private int regions = 1;
+
+    int farMessages;
     /** The most requests of one key that the backend has had at a time. */
     int peak;
 
@@ -68,9 +73,11 @@ final class SlotWorld {
 
         private void send(int to, SlotMessage message) {
             messages++;
+            double trip = roundTrip(index, to);
+            farMessages += trip > 0 ? 1 : 0;
             if (!isCut.test(index, to) && random.nextDouble() >= loss) {
                 Node receiver = nodes.get(to);
-                receiver.run(maxDelayMillis * random.nextDouble(), () -> {
+                receiver.run(trip / 2 + (maxDelayMillis + trip / 10) * random.nextDouble(), () -> {
                     receiver.logic.receive(message, receiver.nanos());
                     receiver.step();
                 });
@@ -178,6 +185,28 @@ final class SlotWorld {
         IntStream.range(0, cores + edges).forEach(index -> nodes.add(new Node(index)));
         List<String> ids = IntStream.range(0, cores).mapToObj(String::valueOf).toList();
         nodes.forEach(node -> node.logic.members(ids, ids, cores + edges));
+    }
+
+    private double roundTrip(int from, int to) {
+        int distance = Math.abs(from % regions - to % regions);
+        return distance == 0 ? 0 : 20 + 230.0 * (distance - 1) / (regions - 2);
+    }
+
+    /** @param scoped whether each region decides alone */
+    void spreadOver(int count, boolean scoped) {
+        regions = count;
+        for (Node node : nodes) {
+            if (scoped) {
+                List<String> voters = nodes.stream()
+                        .filter(other -> roundTrip(node.index, other.index) == 0)
+                        .limit(5)
+                        .map(other -> "" + other.index)
+                        .toList();
+                node.logic.members(voters, voters, nodes.size() / count);
+            } else {
+                node.logic.roundTrip(toNanos(Math.max(roundTrip(node.index, 0), roundTrip(node.index, count - 1))));
+            }
+        }
     }
 
     /** Each node learns of the new core nodes within a second. */

@@ -53,7 +53,8 @@ final class WitnessCopiesTest {
     void witnessesAreInOtherZonesThanTheOwner() {
         for (int partition = 0; partition < 20; partition++) {
             OwnerState state = OwnerState.first(partition, 1, "a", List.of("a", "b", "c", "d", "e"), Fixture.TIMES, 0);
-            state.setNeighbours(Set.of("a", "b", "c"));
+            state.setWitnesses(new LimitMembers(
+                    Set.of(), Set.of(), Set.of(), Set.of(), Set.of("a", "b", "c"), Set.of(), false, false));
             assertThat(state.copyMessages(0))
                     .extracting(CopyMessage.Addressed::node)
                     .containsExactly("d", "e");
@@ -123,9 +124,9 @@ final class WitnessCopiesTest {
         CopyWriter writer = new CopyWriter(KEY.partition(), 2);
         CopyWriter.Source source = (keys, now) -> reply.copy().state().orElseThrow();
         writer.update(Set.of("b", "c"), "c"::equals, true);
-        assertThat(writer.copies(source, 0)).hasSize(1);
-        assertThat(writer.copies(source, Fixture.ms(1_000))).isEmpty();
-        assertThat(writer.copies(source, Fixture.ms(3_500))).hasSize(1);
+        assertThat(writer.copies(source, 0, 0)).hasSize(1);
+        assertThat(writer.copies(source, 0, Fixture.ms(1_000))).isEmpty();
+        assertThat(writer.copies(source, 0, Fixture.ms(3_500))).hasSize(1);
     }
 
     @Test
@@ -146,7 +147,7 @@ final class WitnessCopiesTest {
         for (long millis = 0; millis < 30_000; millis += 100) {
             for (CopyWriter writer : writers) {
                 sent += state.bytes()
-                        * writer.copies((keys, now) -> state, Fixture.ms(millis))
+                        * writer.copies((keys, now) -> state, 0, Fixture.ms(millis))
                                 .size();
             }
         }
@@ -154,7 +155,8 @@ final class WitnessCopiesTest {
 
         // Each confirmation makes room for the next copy.
         for (CopyWriter writer : writers) {
-            assertThat(writer.copies((keys, now) -> state, Fixture.ms(40_000))).hasSize(1);
+            assertThat(writer.copies((keys, now) -> state, 0, Fixture.ms(40_000)))
+                    .hasSize(1);
             writer.stored("b", 1);
         }
         assertThat(writers).noneMatch(CopyWriter::isUnconfirmed);

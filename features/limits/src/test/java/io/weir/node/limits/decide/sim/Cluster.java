@@ -129,7 +129,11 @@ final class Cluster {
                 troubles.remove(node.name());
             } else {
                 Trouble trouble = troubles.computeIfAbsent(node.name(), unknown -> trouble(now));
-                if (!world.slip().ignoresRemoval() && now >= trouble.ends() && node.isAlive() && !node.isPaused(now)) {
+                if (!world.slip().ignoresRemoval()
+                        && !world.regions().scoped()
+                        && now >= trouble.ends()
+                        && node.isAlive()
+                        && !node.isPaused(now)) {
                     node.end();
                 }
             }

@@ -1,5 +1,6 @@
 package io.weir.node.limits.decide.sim;
 
+import io.weir.node.limits.WireSize;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
@@ -7,10 +8,12 @@ import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.LimitNode;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.NodeLeases;
+import io.weir.node.limits.decide.RegionOwner;
 import io.weir.node.state.decide.KeyCapacity;
 import io.weir.policy.api.testkit.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,8 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
     private final World world;
     private final String name;
     private final boolean edge;
+    final int region;
+    private final @Nullable RegionOwner regionOwner;
     private final Clock clock;
     private final NodeLeases leases;
     private final LimitNode limits;
@@ -38,7 +43,7 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
     /** In true time. */
     private long tickAt = Long.MAX_VALUE;
 
-    SimNode(World world, String name, boolean edge, Clock clock, SplittableRandom random) {
+    SimNode(World world, String name, boolean edge, int region, Clock clock, SplittableRandom random) {
         this.world = world;
         this.name = name;
         this.edge = edge;
@@ -47,10 +52,25 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
         this.leases = new NodeLeases(name, world.times(), this::attendSoon);
         this.limits = new LimitNode(leases, this, slowCapacity, cell -> traffic.forEach(Traffic::decide), now());
         this.view = new View(world, this);
+        this.region = region;
+        this.regionOwner = world.regions().scoped()
+                ? new RegionOwner(name, limits, new int[] {world.placement().partition()}, this::send, now())
+                : null;
+        if (world.regions().count() > 1) {
+            limits.roundTrips(member -> world.regions()
+                    .roundTrip(this, world.cluster().nodes(List.of(member)).get(0)));
+        }
     }
 
     void start() {
-        step(now -> limits.members(view.snapshot(), now));
+        step(now -> {
+            if (regionOwner == null) {
+                limits.members(view.snapshot(), now);
+            } else {
+                regionOwner.want();
+                regionOwner.members(view.ofRegion(), now);
+            }
+        });
     }
 
     /** The limits learn of it a little later than the view. */
@@ -76,6 +96,11 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
         return false;
     }
 
+    /** As when it stops, or joins again after a cut. */
+    void resign() {
+        step(now -> Objects.requireNonNull(regionOwner).resign(now));
+    }
+
     void stopTraffic() {
         traffic.forEach(Traffic::stop);
     }
@@ -86,8 +111,13 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
             world.slip().fed(seat.state(), view.members(), now());
         }
         action.accept(now());
+        if (regionOwner != null) {
+            regionOwner.proceed(now());
+        }
         limits.send(now());
-        long delay = isWaiting() ? LimitNode.BUSY_NANOS : limits.nextTick(now());
+        long delay = isWaiting() || regionOwner != null && regionOwner.isTakingOver()
+                ? LimitNode.BUSY_NANOS
+                : limits.nextTick(now());
         if (delay != LimitNode.NEVER && world.scheduler().now() + clock.trueNanos(delay) < tickAt) {
             long due = world.scheduler().now() + clock.trueNanos(delay);
             tickAt = due;
@@ -153,6 +183,10 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
     private void transmit(SimNode to, MemberMessage message) {
         for (MemberMessage said : world.slip().saying(message)) {
             world.trace(this, to, said);
+            if (to.region != region) {
+                world.tally().farMessages.increment();
+                world.tally().farBytes.add(WireSize.of(said));
+            }
             world.wire().send(this, to, () -> to.hear(said, this));
         }
     }
@@ -160,7 +194,9 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
     @Override
     public void route(int partition, LeaseMessage message) {
         SimNode host = world.placement().ownerOr(null);
-        if (host == null) {
+        if (regionOwner != null) {
+            send(regionOwner.head(), message);
+        } else if (host == null) {
             world.placement().hold(message, this);
         } else {
             world.wire().send(this, host, () -> host.hearRouted(message, this));
@@ -178,7 +214,11 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
     }
 
     void hear(MemberMessage message, SimNode from) {
-        step(now -> limits.receive(from.name, world.slip().arriving(message, now), now));
+        if (regionOwner != null) {
+            step(now -> regionOwner.receive(from.name, message, now));
+        } else {
+            step(now -> limits.receive(from.name, world.slip().arriving(message, now), now));
+        }
     }
 
     /** Whether the last admission was from a share that the others may not have counted with. */

@@ -18,6 +18,15 @@ final class Tally {
     /** From shares of isolated nodes, beside the limit. */
     final LongAdder apart = new LongAdder();
 
+    /** Between regions. */
+    final LongAdder farMessages = new LongAdder();
+
+    final LongAdder farBytes = new LongAdder();
+
+    /** Requests that have waited for over 15 ms, and the sum of their waits. */
+    final LongAdder delayed = new LongAdder();
+
+    final LongAdder delayedNanos = new LongAdder();
     final LongAdder owners = new LongAdder();
     final LongAdder removals = new LongAdder();
     private final Map<Fault, LongAdder> faults = new ConcurrentHashMap<>();

@@ -150,7 +150,11 @@ final class Traffic {
                 return;
             }
             node.leases().decided(cell, 1);
-            waiting.remove();
+            long waited = now - waiting.remove();
+            if (waited > 15 * Setting.MS) {
+                world.tally().delayed.increment();
+                world.tally().delayedNanos.add(waited);
+            }
             if (reply >= 0) {
                 admitted();
             } else {

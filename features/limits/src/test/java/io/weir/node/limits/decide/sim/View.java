@@ -1,6 +1,9 @@
 package io.weir.node.limits.decide.sim;
 
 import io.weir.node.limits.decide.LimitMembers;
+import io.weir.node.limits.decide.RegionOwner;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -63,7 +66,22 @@ final class View {
         Cluster cluster = world.cluster();
         Set<String> edges = where(cluster::isEdge);
         Set<String> ended = where(name -> cluster.hasEnded(name) && !serves(name));
-        return new LimitMembers(all, members, where(this::serves), edges, Set.of(), ended, isLeaving());
+        return new LimitMembers(all, members, where(this::serves), edges, Set.of(), ended, isLeaving(), false);
+    }
+
+    RegionOwner.View ofRegion() {
+        Cluster cluster = world.cluster();
+        List<String> near = cluster.nodes(all).stream()
+                .filter(node -> node.region == self.region)
+                .sorted(Comparator.comparing(SimNode::isEdge))
+                .map(SimNode::name)
+                .toList();
+        return new RegionOwner.View(
+                near.stream().filter(this::serves).toList(),
+                Set.copyOf(near),
+                where(name -> near.contains(name) && members.contains(name)),
+                Set.of(),
+                snapshot().ended());
     }
 
     private Set<String> where(Predicate<String> test) {

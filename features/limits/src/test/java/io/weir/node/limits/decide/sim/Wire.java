@@ -17,6 +17,7 @@ final class Wire {
     private final List<Set<SimNode>> sides = new ArrayList<>();
     private final Set<Link> broken = new HashSet<>();
     private WireSetting setting;
+    Regions regions = Regions.NONE;
 
     private record Link(SimNode from, SimNode to) {}
 
@@ -33,7 +34,7 @@ final class Wire {
             scheduler.after(random.nextLong(Setting.MS / 10), to, delivery);
             return;
         }
-        if (random.nextDouble() < setting.loss()) {
+        if (random.nextDouble() < setting.loss() + (from.region == to.region ? 0 : regions.loss())) {
             tally.happened(Fault.LOSS);
             return;
         }
@@ -48,7 +49,8 @@ final class Wire {
         if (!connected(from, to)) {
             return;
         }
-        scheduler.after(delay(), to, () -> {
+        long trip = regions.roundTrip(from, to);
+        scheduler.after(delay() + (trip == 0 ? 0 : random.nextLong(trip * 9 / 20, trip * 11 / 20)), to, () -> {
             if (connected(from, to) && to.listensTo(from)) {
                 delivery.run();
             }

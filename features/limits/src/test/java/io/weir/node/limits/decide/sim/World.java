@@ -31,6 +31,7 @@ final class World {
     /** What isolated nodes admit beside the limit: half a bucket each at most, or a bucket of one. */
     private final Map<String, Promise> apart = new HashMap<>();
 
+    private final Map<String, Promise> regional = new HashMap<>();
     private final List<SimNode> all = new ArrayList<>();
     private final boolean tracing;
     private final List<String> trace = new ArrayList<>();
@@ -107,10 +108,13 @@ final class World {
 
     void begin() {
         for (int i = 0; i < setting.nodes() + edges; i++) {
-            node(i >= setting.nodes());
+            node(i >= setting.nodes(), i % regions().count());
         }
         cluster.begin(List.copyOf(all));
         SimNode owner = all.get(random.nextInt(setting.nodes()));
+        if (regions().scoped()) {
+            return;
+        }
         if (placedAfter == 0) {
             placement.begin(owner);
         } else {
@@ -129,15 +133,23 @@ final class World {
         promises.values().forEach(promise -> tally.admissions.add(promise.admitted()));
     }
 
-    private SimNode node(boolean edge) {
-        SimNode node = new SimNode(this, "node" + all.size(), edge, Clock.draw(random), random.split());
+    private SimNode node(boolean edge, int region) {
+        SimNode node = new SimNode(this, "node" + all.size(), edge, region, Clock.draw(random), random.split());
         all.add(node);
         return node;
     }
 
     /** A new node joins. */
     void newcomer(boolean edge) {
-        cluster.join(node(edge));
+        newcomer(edge, all.size() % regions().count());
+    }
+
+    void newcomer(boolean edge, int region) {
+        cluster.join(node(edge, region));
+    }
+
+    Regions regions() {
+        return wire.regions;
     }
 
     /** The cluster begins with so many edge nodes. */
@@ -169,7 +181,9 @@ final class World {
         if (tracing) {
             trace(node, "admits");
         }
-        if (node.hasAdmittedApart()) {
+        if (regions().scoped()) {
+            promise = regional.computeIfAbsent(node.region + " " + key, any -> promise(key));
+        } else if (node.hasAdmittedApart()) {
             LimitSpec limit = key.limit();
             long parts = Math.min(2, limit.burst());
             promise = apart.computeIfAbsent(

@@ -1,0 +1,197 @@
+package io.weir.node.concurrency;
+
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.RegionMembers;
+import io.weir.node.cluster.RoundTrips;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.concurrency.decide.GateTable;
+import io.weir.node.concurrency.decide.SlotNode;
+import io.weir.node.support.Mailbox;
+import io.weir.node.support.OnDemandTask;
+import io.weir.protocol.cluster.SlotMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link SlotNode} of one scope: among all members, or among those of this node's region. Thread-safe. */
+final class SlotAgent {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterConcurrency.class);
+
+    /** A region usually has one core node, so its first edge nodes vote too. */
+    private static final int MAX_REGION_VOTERS = 5;
+
+    /** Stands for the nodes that a region does not know if it has started while cut off. */
+    private static final int ABSENT_CORES = 2;
+
+    final ConcurrencyLimits limits = new ConcurrencyLimits(this::wake);
+
+    private final NodeScope scope;
+    private final boolean regional;
+    private final String wire;
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final Mailbox mailbox;
+    private final OnDemandTask timer;
+
+    // Confined to the mailbox.
+    private final SlotNode node;
+    private final Map<String, ActorRef<SlotMessage>> peers = new HashMap<>();
+    private @Nullable RegionMembers near;
+    private boolean isolated;
+
+    SlotAgent(NodeScope scope, Mailbox mailbox, boolean regional) {
+        this.scope = scope;
+        this.mailbox = mailbox;
+        this.regional = regional;
+        wire = regional ? "weir-slots-region" : "weir-slots";
+        node = new SlotNode(Members.id(scope.members().self()), limits.inbox, this::send, System.nanoTime());
+        timer = new OnDemandTask("concurrency", Duration.ofMillis(10), mailbox.scheduler(), () -> {
+            wake();
+            return false;
+        });
+        scope.onSystem(this::attach);
+    }
+
+    private void attach(ActorSystem<?> system) {
+        SystemActors.receive(system, wire, mailbox, (SlotMessage message) -> {
+            if (!regional && limits.hasRegions) {
+                node.roundTrip(RoundTrips.get(system).longest().toNanos());
+            }
+            node.receive(message, System.nanoTime());
+            step();
+        });
+        Members.onChange(system, () -> mailbox.execute(() -> setMembers(system)));
+    }
+
+    void hold(String upstream, SlotNode.Hold hold, long nowNanos) {
+        GateTable table = limits.table(ConcurrencyLimits.UPSTREAM + upstream);
+        if (hold.endNanos() - nowNanos > 0) {
+            table.beginHold();
+        }
+        mailbox.execute(() -> {
+            node.hold(table, hold, nowNanos);
+            step();
+        });
+    }
+
+    private void wake() {
+        if (!woken.get() && !woken.getAndSet(true)) {
+            mailbox.execute(() -> {
+                woken.set(false);
+                step();
+            });
+        }
+    }
+
+    private void step() {
+        long delay = Duration.ofSeconds(1).toNanos();
+        try {
+            delay = node.step(System.nanoTime());
+        } catch (RuntimeException e) {
+            LOG.error("concurrency limits could not be decided", e);
+        }
+        if (delay == 0) {
+            wake();
+        } else if (delay != SlotNode.NEVER) {
+            timer.wakeAfter(Duration.ofNanos(delay));
+        }
+        if (isolated != node.isIsolated()) {
+            isolated = !isolated;
+            if (isolated) {
+                LOG.warn(
+                        "no majority of the {} replies: this node uses its share of each concurrency limit",
+                        regional ? "region's nodes" : "core nodes");
+            } else {
+                LOG.info("concurrency limits apply over all nodes{} again", regional ? " of the region" : "");
+            }
+        }
+    }
+
+    private void send(String id, SlotMessage message) {
+        if (scope.isObsolete(scope.system())) {
+            return;
+        }
+        ActorRef<SlotMessage> peer = peers.computeIfAbsent(id, unknown -> scope.members().all().stream()
+                .filter(member -> Members.id(member).equals(id))
+                .findFirst()
+                .map(member -> SystemActors.<SlotMessage>on(scope.system(), member.address(), wire))
+                .orElse(null));
+        if (peer != null) {
+            peer.tell(message);
+        }
+    }
+
+    private void setMembers(ActorSystem<?> system) {
+        Members members = Members.of(system);
+        String id = Members.id(members.self());
+        // From its removal until it is a member again, the node is isolated.
+        if (scope.isObsolete(system) || !node.is(id) && !members.isServing()) {
+            node.majority(false, System.nanoTime());
+            return;
+        }
+        if (!node.is(id)) {
+            peers.clear();
+            node.continueAs(id, System.nanoTime());
+            wake();
+        }
+        limits.hasRegions = members.hasRegions();
+        peers.keySet().retainAll(Members.ids(members.all()));
+        if (regional) {
+            setRegion(members);
+        } else if (members.isRegionAlone()) {
+            node.members(List.of(), List.of(), members.serving().size() + ABSENT_CORES);
+            node.majority(false, System.nanoTime());
+            node.assumeIsolated();
+        } else {
+            setCores(members);
+        }
+    }
+
+    private void setRegion(Members members) {
+        RegionMembers region =
+                Objects.requireNonNullElse(near, RegionMembers.NONE).next(members);
+        near = region;
+        List<Member> all = Stream.concat(region.ranked().stream(), region.missing().stream())
+                .toList();
+        List<Member> voters = all.stream().limit(MAX_REGION_VOTERS).toList();
+        List<String> reachable = voters.stream()
+                .filter(member ->
+                        region.all().contains(member) && (members.isSelf(member) || members.isReachable(member)))
+                .map(Members::id)
+                .toList();
+        node.members(voters.stream().map(Members::id).toList(), reachable, all.size());
+        node.shareHoldsAmong(members.serving().size());
+        node.majority(reachable.size() * 2 > voters.size(), System.nanoTime());
+        leaveIfDeparting(members, reachable.stream().filter(id -> !node.is(id)).toList());
+    }
+
+    private void setCores(Members members) {
+        List<Member> cores = members.joined().stream().filter(Members::isCore).toList();
+        List<String> candidates = members.up().stream()
+                .filter(member -> Members.isCore(member) && members.isReachable(member))
+                .map(Members::id)
+                .toList();
+        List<String> all = cores.stream().map(Members::id).toList();
+        node.members(
+                all, candidates.isEmpty() ? all : candidates, members.serving().size());
+        node.majority(!members.isIsolated(), System.nanoTime());
+        leaveIfDeparting(members, candidates);
+    }
+
+    private void leaveIfDeparting(Members members, List<String> candidates) {
+        if (members.isDeparting() && !candidates.isEmpty()) {
+            node.leave(candidates.get(0), System.nanoTime());
+            step();
+        }
+    }
+}

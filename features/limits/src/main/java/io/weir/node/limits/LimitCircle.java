@@ -1,0 +1,88 @@
+package io.weir.node.limits;
+
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.limits.decide.LimitCellTable;
+import io.weir.node.limits.decide.LimitTimes;
+import io.weir.node.limits.decide.NodeCounts;
+import io.weir.node.limits.decide.NodeLeases;
+import io.weir.node.state.Limiter;
+import io.weir.node.state.decide.KeyCapacity;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/** This node's part in the buckets of one scope: those of the whole gateway, or those of its region. Thread-safe. */
+final class LimitCircle {
+    final NodeLeases leases;
+    final LeaseWaitQueue waiting;
+    final LimitSuccessor successor;
+    final ActorRef<Object> agent;
+
+    /** Set by the sender of {@code ATTEND}. */
+    final AtomicBoolean called = new AtomicBoolean();
+
+    /** The number of partitions on this node. */
+    final AtomicInteger owned = new AtomicInteger();
+
+    /** Leaves room for the buckets of a node that fails, and for their copies while they move. */
+    final KeyCapacity slowCapacity = KeyCapacity.ofHeap(5);
+
+    private final ActorSystem<?> system;
+    private final NodeScope scope;
+    private final boolean regional;
+
+    /** @param shards null for the region */
+    LimitCircle(ActorSystem<?> system, @Nullable LimitShards shards, NodeCounts counts, LimitSuccessor successor) {
+        this.system = system;
+        this.scope = NodeScope.of(system);
+        this.successor = successor;
+        this.regional = shards == null;
+        this.leases =
+                new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, counts, this::wakeAgent);
+        this.waiting = new LeaseWaitQueue(leases);
+        this.agent = system.systemActorOf(
+                Behaviors.setup(context -> new LimitAgent(context, this, shards).behavior()),
+                regional ? LimitAgent.REGION_NAME : LimitAgent.NAME,
+                Props.empty());
+    }
+
+    boolean isObsolete() {
+        return scope.isObsolete(system);
+    }
+
+    /** On the agent. A removed member would deny the requests that wait, because it has neither an owner nor a share. */
+    void handOverWaiting() {
+        waiting.handOver(one -> successor.pass(next -> {
+            LimitCircle circle = next.circle(regional);
+            circle.await(circle.leases.table(one.table().limit()), one.key(), one.loop(), one.waiter());
+        }));
+    }
+
+    void await(LimitCellTable table, byte[] key, Executor loop, Limiter.Waiter waiter) {
+        waiting.enter(table, key, loop, waiter, System.nanoTime());
+        wakeAgent();
+    }
+
+    void charge(LimitCellTable table, byte[] key, long tokens) {
+        if (isObsolete()) {
+            successor.pass(next -> {
+                LimitCircle circle = next.circle(regional);
+                circle.charge(circle.leases.table(table.limit()), key, tokens);
+            });
+        } else {
+            leases.charge(table, key, tokens, System.nanoTime());
+        }
+    }
+
+    private void wakeAgent() {
+        if (!called.get() && !called.getAndSet(true)) {
+            agent.tell(LimitAgentCommand.Own.ATTEND);
+        }
+    }
+}

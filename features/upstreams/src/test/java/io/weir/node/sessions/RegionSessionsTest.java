@@ -1,0 +1,69 @@
+package io.weir.node.sessions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.Members;
+import io.weir.node.state.decide.KeyCapacity;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+class RegionSessionsTest {
+    @Test
+    void eachRegionHasItsOwnEndpointWhichOutlastsItsCoreNode(@TempDir Path directory) {
+        List<ClusterSessions> nodes = new ArrayList<>();
+        try (InProcessCluster cluster = InProcessCluster.inRegions(
+                List.of("us", "us", "eu"),
+                directory,
+                system -> nodes.add(ClusterSessions.start(
+                        system,
+                        ClusterCalls.start(system),
+                        upstream -> 600_000,
+                        upstream -> true,
+                        directory.resolve("sessions-" + nodes.size()),
+                        KeyCapacity.ofHeap(3))))) {
+            ActorSystem<Void> edge =
+                    cluster.startEdge(() -> List.of(cluster.system(0).address()), InProcessCluster.rolesIn("eu"));
+            for (ActorSystem<Void> system : List.of(edge, cluster.system(2))) {
+                Await.until(() -> "four members", () -> Members.of(system).up().size() == 4);
+            }
+            List<SessionService> near =
+                    nodes.stream().map(node -> node.ofRegion().orElseThrow()).toList();
+
+            assertThat(assign(near.get(0), "k", "us:1", null)).isEqualTo("us:1");
+            assertThat(assign(near.get(1), "k", "us:2", null)).isEqualTo("us:1");
+            assertThat(assign(near.get(3), "k", "eu:1", null)).isEqualTo("eu:1");
+            assertThat(assign(near.get(2), "k", "eu:2", null)).isEqualTo("eu:1");
+            assertThat(assign(near.get(2), "k", "eu:2", "eu:1")).isEqualTo("eu:2");
+            Await.until(() -> "a session in each region", () -> nodes.get(0)
+                    .sessions("u", 0)
+                    .handle((view, failure) -> failure == null && view.count() == 2)
+                    .toCompletableFuture()
+                    .join());
+
+            Await.until(() -> "a session from before the regions", () -> assign(nodes.get(2), "old", "eu:7", null)
+                    .equals(nodes.get(2).cached("u", "old")));
+            assertThat(assign(near.get(3), "old", "eu:1", null)).isEqualTo("eu:7");
+
+            cluster.kill(2);
+            assertThat(assign(near.get(3), "k", "eu:3", null)).isEqualTo("eu:2");
+        }
+    }
+
+    private static String assign(SessionService sessions, String key, String proposed, @Nullable String lost) {
+        CompletableFuture<String> reply = new CompletableFuture<>();
+        sessions.assign("u", key, proposed, lost, Runnable::run, reply::complete);
+        return reply.orTimeout(10, TimeUnit.SECONDS).join();
+    }
+}
