@@ -329,7 +329,7 @@ public final class Members {
 
     /** Whether the region is cut off and has no core node of another among its members, as after a start in that state. */
     public boolean isRegionAlone() {
-        return hasRegions() && isIsolated() && cores.stream().allMatch(this::isNear);
+        return isCutOffRegion() && cores.stream().allMatch(this::isNear);
     }
 
     /** The member's {@code weir.node.name}. */

@@ -132,6 +132,9 @@ public final class LimitNode {
             directory = new OwnerDirectory();
             leases.forgetOwners(nowNanos);
         }
+        if (current.regional() && members.serving().isEmpty()) {
+            heartbeats.setEstablished(current.joined());
+        }
         members = current;
         leases.members(current.all());
         if (current.departing()) {

@@ -92,14 +92,14 @@ final class LocalOwners {
     void members(LimitMembers members, long nowNanos) {
 
         this.members = members;
-        forEach(owner -> owner.state.setWitnesses(members));
+        forEach(owner -> owner.state.setView(members));
         sweep(nowNanos);
     }
 
     void add(OwnerState state, long sinceNanos, long nowNanos) {
         release(state.partition(), Long.MAX_VALUE, nowNanos);
         Owner owner = new Owner(state, sinceNanos);
-        state.setWitnesses(members);
+        state.setView(members);
         state.share(slowCapacity, copyWindow);
         owners[state.partition()] = owner;
         count++;

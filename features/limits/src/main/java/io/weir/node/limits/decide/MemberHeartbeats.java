@@ -21,6 +21,8 @@ final class MemberHeartbeats {
     private Map<String, Long> members = Map.of();
 
     private Set<String> edges = Set.of();
+
+    private Set<String> established = Set.of();
     /** What the owners get; replaced when it changes. */
     private OwnerMembers.Roster roster = new OwnerMembers.Roster(Map.of(), Set.of(), Set.of());
     /** When the next new edge node will be known to all. */
@@ -100,7 +102,14 @@ final class MemberHeartbeats {
      * their shares may still be sized without it.
      */
     boolean isNew(String member, long nowNanos) {
-        return edges.contains(member) && nowNanos - members.getOrDefault(member, nowNanos) < times.spread();
+        return edges.contains(member)
+                && !established.contains(member)
+                && nowNanos - members.getOrDefault(member, nowNanos) < times.spread();
+    }
+
+    /** These members were there before this node, and are not {@linkplain #isNew new}. */
+    void setEstablished(Set<String> earlier) {
+        established = earlier;
     }
 
     private Beat beat(String member) {

@@ -59,8 +59,11 @@ final class OwnerMembers {
                 : new MemberWatch(member, current, nowNanos).unpinged();
     }
 
-    /** @param members each with the earliest time it may have been pinged */
-    void set(Map<String, Long> members, long nowNanos) {
+    /**
+     * @param members each with the earliest time it may have been pinged
+     * @param regional a region's core node returns within seconds of handing over. A share that it cannot have would empty the buckets
+     */
+    void set(Map<String, Long> members, boolean regional, long nowNanos) {
         Set<String> next = Set.copyOf(members.keySet());
         if (next.equals(current)) {
             return;
@@ -78,7 +81,8 @@ final class OwnerMembers {
         next.stream()
                 .sorted()
                 .filter(member -> !watches.containsKey(member))
-                .forEach(member -> watches.put(member, watch(member, members.getOrDefault(member, nowNanos))));
+                .map(member -> watch(member, members.getOrDefault(member, nowNanos)))
+                .forEach(watch -> watches.put(watch.name(), regional ? watch.unpinged() : watch));
     }
 
     /** Call after {@link #set}. */

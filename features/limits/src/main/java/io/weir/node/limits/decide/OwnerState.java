@@ -82,8 +82,7 @@ public final class OwnerState {
     private boolean frozen;
     private long nextLease;
 
-    /** The members that may keep copies, if they are not the voters. */
-    private @Nullable Set<String> witnesses;
+    private LimitMembers view = LimitMembers.NONE;
 
     /** The longest to any member. */
     private long roundTripNanos;
@@ -188,7 +187,7 @@ public final class OwnerState {
         if (changed) {
             advance(nowNanos);
             credit.close();
-            members.set(current.since(), nowNanos);
+            members.set(current.since(), view.regional(), nowNanos);
         }
         members.setRoles(current);
         return changed;
@@ -413,14 +412,14 @@ public final class OwnerState {
         return out;
     }
 
-    /** Sets where the copies of slow buckets go. */
-    void setWitnesses(LimitMembers current) {
+    /** Sets the scope, and with it where the copies of slow buckets go. */
+    void setView(LimitMembers current) {
         copies.avoid(current.neighbours());
-        witnesses = current.regional() ? current.serving() : null;
+        view = current;
     }
 
     private Set<String> witnesses() {
-        return witnesses != null ? witnesses : members.voters();
+        return view.regional() ? view.serving() : members.voters();
     }
 
     void setRoundTrip(long nanos) {

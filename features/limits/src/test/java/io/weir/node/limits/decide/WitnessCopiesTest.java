@@ -53,7 +53,7 @@ final class WitnessCopiesTest {
     void witnessesAreInOtherZonesThanTheOwner() {
         for (int partition = 0; partition < 20; partition++) {
             OwnerState state = OwnerState.first(partition, 1, "a", List.of("a", "b", "c", "d", "e"), Fixture.TIMES, 0);
-            state.setWitnesses(new LimitMembers(
+            state.setView(new LimitMembers(
                     Set.of(), Set.of(), Set.of(), Set.of(), Set.of("a", "b", "c"), Set.of(), false, false));
             assertThat(state.copyMessages(0))
                     .extracting(CopyMessage.Addressed::node)

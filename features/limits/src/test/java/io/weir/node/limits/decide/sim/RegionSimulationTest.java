@@ -148,7 +148,7 @@ class RegionSimulationTest {
     @CsvSource({"100, 80, 10, 0", "100, 150, 150, 0.36", "1000, 500, 2, 0"})
     void leasesFromAFarOwnerLastForTheRoundTrip(int rate, int perSecond, int maxMeanWaitMillis, double maxDenied) {
         World world = world(3, new Regions(3, 100 * MS, 100 * MS, 0, false), 0, rate, rate, Traffic.Demand.SCRIPTED);
-        
+
         List<SimNode> far = world.nodes().stream()
                 .filter(node -> node.seat() == null)
                 .limit(1)
@@ -156,14 +156,14 @@ class RegionSimulationTest {
         measure(world, perSecond > rate ? world.nodes() : far, rate, perSecond);
 
         assertThat(tally.delayedNanos.sum() / requests).isLessThan(maxMeanWaitMillis * MS);
-assertThat((double) denials / requests).isLessThanOrEqualTo(maxDenied);
+        assertThat((double) denials / requests).isLessThanOrEqualTo(maxDenied);
     }
 
     @ParameterizedTest
     @CsvSource({"1000, 500", "10000, 5000"})
     void fiftyNodesShareALimitOfTheGateway(int rate, int perSecond) {
         World world = five(4, false, rate, rate, Traffic.Demand.SCRIPTED);
-        
+
         measure(world, world.nodes(), rate, perSecond);
         assertThat(denials).isZero();
     }
