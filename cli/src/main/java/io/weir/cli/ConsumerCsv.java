@@ -56,7 +56,11 @@ final class ConsumerCsv {
     /** Spreadsheets save titles and a line such as {@code sep=;} above the header. */
     private static final int MAX_TITLE_LINES = 20;
 
-    private static final Pattern FORMULA = Pattern.compile("'*[-=+@\t\r].*", Pattern.DOTALL);
+    /** Some spreadsheets split cells at semicolons, whatever the quotes say. Text that has apostrophes there gets one more. */
+    private static final String BEFORE_FORMULA = "(?:^(?='*[\t\r])|(?<![^;\t\r\n])(?='*[ \"]*[-=+@]))";
+
+    private static final Pattern FORMULA = Pattern.compile(BEFORE_FORMULA);
+    private static final Pattern ESCAPE = Pattern.compile(BEFORE_FORMULA + "'");
     private static final Pattern ROUNDED = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
 
     private static final Pattern DECIMAL = Pattern.compile("\\d+[.,]0{1,2}");
@@ -361,7 +365,7 @@ final class ConsumerCsv {
     }
 
     private static String unescaped(String cell) {
-        return cell.startsWith("'") && FORMULA.matcher(cell).matches() ? cell.substring(1) : cell;
+        return cell.indexOf('\'') < 0 ? cell : ESCAPE.matcher(cell).replaceAll("");
     }
 
     private static void set(ObjectNode consumer, String column, String cell) {
@@ -442,7 +446,7 @@ final class ConsumerCsv {
 
     /** Spreadsheets run text that starts like a formula. */
     private static String cell(String text) {
-        String safe = FORMULA.matcher(text).matches() ? "'" + text : text;
+        String safe = FORMULA.matcher(text).replaceAll("'");
         return safe.matches("[\\w./:@-]*") ? safe : '"' + safe.replace("\"", "\"\"") + '"';
     }
 }

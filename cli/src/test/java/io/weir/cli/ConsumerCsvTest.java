@@ -100,14 +100,14 @@ class ConsumerCsvTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"=cmd()", "'=quoted", "a,\"b\"", "[x]", "-1"})
+    @ValueSource(strings = {"=cmd()", "'=quoted", "a,\"b\"", "[x]", "-1", "a;=cmd()", "a;'+b; @c", "a;\"=b", "a;'b", "a\n=b"})
     void anExportRunsNoFormulaAndReadsBack(String name) throws IOException {
         ObjectNode consumer = Json.object().put("name", name).put("disabled", true);
         consumer.putArray("api-keys").addObject().put("sha256", HASH).put("name", "ci");
-        consumer.putObject("metadata").put("seats", 3);
+        consumer.putObject("metadata").put("seats", 3).put("note", name);
         String row = ConsumerCsv.row(consumer, ConsumerCsv.FIELDS);
 
-        assertThat(row).doesNotMatch("\"?[-=+@].*");
+        assertThat(row).doesNotContainPattern("(^|[;\n])[ \"]*[-=+@]");
         assertThat(read(String.join(",", ConsumerCsv.FIELDS) + "\n" + row))
                 .singleElement()
                 .asString()

@@ -61,9 +61,9 @@ export function Import({ onClose }) {
   <//>`;
 }
 
-/** Spreadsheets run text that starts like a formula. */
+/** Spreadsheets run text that starts like a formula, some also after a semicolon. The import removes these apostrophes. */
 function cell(value = '') {
-  const text = (typeof value === 'object' ? JSON.stringify(value) : String(value)).replace(/^'*[-=+@\t\r]/, "'$&");
+  const text = (typeof value === 'object' ? JSON.stringify(value) : String(value)).replace(/^(?='*[\t\r])|(?<![^;\t\r\n])(?='*[ "]*[-=+@])/g, "'");
   return /^[\w./:@-]*$/.test(text) ? text : `"${text.replaceAll('"', '""')}"`;
 }
 
