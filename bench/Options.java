@@ -28,6 +28,7 @@ record Options(
                    weir bench policies [ROW...] [--quick] [--rounds N] [--seconds N]
                    weir bench cluster [ROW...] [--quick]
                    weir bench budget|customers|steady|loops|kubernetes [--quick]
+                   weir bench regions
                    weir bench overload [ROW...] [--quick] [--only-weir]
               all                Weir beside the nginx and HAProxy on the PATH, against its targets; in these groups:
                 plain, full              HTTP/1.1, without and with gateway policies
@@ -54,6 +55,7 @@ record Options(
                 double, places           twice the capacity; a service that takes 12 requests at a time
                 one-user                 one user calls a path that fails
                 node                     one node gets three times its own capacity
+              regions            6 nodes in three regions that are 100 ms apart, against their targets
               budget             3 nodes: what a budget and an idempotency key add to the median request
               customers          3 nodes with 1,000,000 stored consumers (--quick: a tenth), rates and quotas, against their targets
               steady             delays beside HAProxy with 20,000 routes, 100,000 users and changes (--quick: a tenth), against their targets

@@ -183,6 +183,32 @@ run_faults() {
     exit $status
 }
 
+# The benchmark of regions uses the network namespaces of the tests.
+run_regions_bench() {
+    failure=2
+    [ $# = 1 ] || fail "usage: weir bench regions"
+    missing=
+    need_fault_tools
+    command -v socat >/dev/null || missing="$missing socat"
+    # shellcheck disable=SC2086
+    [ -z "$missing" ] || install $missing
+    find_java
+    find_maven
+    cd "$root"
+    mkdir -p target
+    rm -f node/target/regions.txt
+    echo "weir: three regions for about 4 min, after the build" >&2
+    status=0
+    maven -Punlinted -Dweir.specs.phase=none -am -pl node -Dtest=RegionsBench test >target/regions.log 2>&1 || status=1
+    if [ -f node/target/regions.txt ]; then
+        cat node/target/regions.txt
+    else
+        tail -n 40 target/regions.log
+        status=2
+    fi
+    exit $status
+}
+
 # run_soak [MINUTES]
 run_soak() {
     failure=2

@@ -3,17 +3,21 @@ package io.weir.node.cluster;
 import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.support.Metrics;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.remote.artery.RemoteInstrument;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the messages that this node has sent to other nodes, including those of Pekko. Thread-safe. */
 public final class SentMessages implements Extension {
@@ -21,13 +25,21 @@ public final class SentMessages implements Extension {
     private static final ExtensionId<SentMessages> ID = new ExtensionId<>() {
         @Override
         public SentMessages createExtension(ActorSystem<?> system) {
-            return new SentMessages();
+            return new SentMessages(system);
         }
     };
 
     private final Map<Class<?>, LongAdder> counts = new ConcurrentHashMap<>();
 
-    private SentMessages() {}
+    private final Map<String, LongAdder> toRegions = new ConcurrentHashMap<>();
+    private final ActorSystem<?> system;
+
+    /** For each member of another region, the count of that region. */
+    private volatile Map<Address, LongAdder> far = Map.of();
+
+    private SentMessages(ActorSystem<?> system) {
+        this.system = system;
+    }
 
     public static SentMessages of(ActorSystem<?> system) {
         return system.registerExtension(ID);
@@ -50,6 +62,27 @@ public final class SentMessages implements Extension {
 
     public void registerMetrics(Metrics metrics) {
         metrics.counters("weir.cluster.messages.sent", "Messages sent to other nodes", "type", this::byType);
+        metrics.counters(
+                "weir.region.messages.sent", "Messages sent to members in other regions", "to", this::byRegion);
+        Members.onChange(system, this::findFarMembers);
+    }
+
+    private Map<String, Long> byRegion() {
+        Map<String, Long> byRegion = new TreeMap<>();
+        toRegions.forEach((region, count) -> byRegion.put(region, count.sum()));
+        return byRegion;
+    }
+
+    private void findFarMembers() {
+        Members members = Members.of(system);
+        Map<Address, LongAdder> found = new HashMap<>();
+        for (Member member : members.all()) {
+            if (!members.isNear(member)) {
+                found.put(
+                        member.address(), toRegions.computeIfAbsent(members.region(member), region -> new LongAdder()));
+            }
+        }
+        far = found;
     }
 
     /** Named in {@code pekko.conf}. It adds nothing to the messages. */
@@ -66,11 +99,18 @@ public final class SentMessages implements Extension {
         }
 
         @Override
-        public void remoteMessageSent(ActorRef recipient, Object message, ActorRef sender, int size, long time) {
+        public void remoteMessageSent(
+                @Nullable ActorRef recipient, Object message, ActorRef sender, int size, long time) {
             Object content = PrivateValues.unwrap(message);
             sent.counts
                     .computeIfAbsent(content.getClass(), type -> new LongAdder())
                     .increment();
+            LongAdder region = recipient == null || sent.far.isEmpty()
+                    ? null
+                    : sent.far.get(recipient.path().address());
+            if (region != null) {
+                region.increment();
+            }
         }
 
         @Override
