@@ -100,7 +100,9 @@ class ConsumerCsvTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"=cmd()", "'=quoted", "a,\"b\"", "[x]", "-1", "a;=cmd()", "a;'+b; @c", "a;\"=b", "a;'b", "a\n=b"})
+    @ValueSource(
+            strings = {"=cmd()", "'=quoted", "a,\"b\"", "[x]", "-1", "a;=cmd()", "a;'+b; @c", "a;\"=b", "a;'b", "a\n=b"
+            })
     void anExportRunsNoFormulaAndReadsBack(String name) throws IOException {
         ObjectNode consumer = Json.object().put("name", name).put("disabled", true);
         consumer.putArray("api-keys").addObject().put("sha256", HASH).put("name", "ci");

@@ -176,6 +176,7 @@ final class ClusterSums {
     private final class Steps implements LedgerDriver.Ledger {
         @Override
         public void tick() {
+            ledger.setRegions(scope.members().hasRegions());
             ledger.tick(System.nanoTime(), clock.millis(), !scope.members().isIsolated());
             if (followsRecalls) {
                 held.set(

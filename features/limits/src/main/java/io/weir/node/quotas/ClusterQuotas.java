@@ -11,6 +11,7 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Tables;
 import io.weir.node.policystate.HeldCredit;
 import io.weir.node.policystate.LedgerDriver;
+import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -490,6 +491,11 @@ public final class ClusterQuotas {
                 ledger.await(key, result -> reply(key, result, loop, waiter), local(), System.nanoTime());
                 driver.wake();
             });
+        }
+
+        @Override
+        public long extraWaitNanos() {
+            return SumLedger.ELECTION_NANOS;
         }
 
         private void reply(QuotaKey key, long result, Executor loop, Waiter waiter) {

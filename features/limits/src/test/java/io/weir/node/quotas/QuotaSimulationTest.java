@@ -2,8 +2,6 @@ package io.weir.node.quotas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.log.Command;
-import io.weir.node.log.Row;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -12,17 +10,11 @@ import io.weir.node.quotas.decide.QuotaLedger;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Scheduler;
 import io.weir.policy.api.testkit.Seeds;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,10 +74,10 @@ final class QuotaSimulationTest {
             run.scheduler.runUntil(12_000 * MS);
             run.quiet = true;
 
-            assertThat(QuotaGrants.decode(run.grants).byRun().keySet()).isSubsetOf(run.running);
+            assertThat(QuotaGrants.decode(run.log.grants).byRun().keySet()).isSubsetOf(run.running);
             run.scheduler.runUntil(50_000 * MS);
             assertThat(run.undecided).isZero();
-            assertThat(run.counted()).isEqualTo(run.admitted * run.cost);
+            assertThat(run.log.counted()).isEqualTo(run.admitted * run.cost);
         });
     }
 
@@ -106,13 +98,13 @@ final class QuotaSimulationTest {
     void theFirstRequestsOfManyKeysShareWritesAndWaitForNone() {
         Run run = new Run(1, 100_000, 1_000_000, 0);
         run.scheduler.runUntil(1_000 * MS);
-        long claimsAtStart = run.claims;
+        long claimsAtStart = run.log.claims;
         run.scheduler.runUntil(21_000 * MS);
         assertThat(run.admitted).isGreaterThan(20_000);
-        assertThat(run.claims - claimsAtStart)
+        assertThat(run.log.claims - claimsAtStart)
                 .as("requests that waited for a write")
                 .isLessThan(run.admitted / 100);
-        assertThat(run.writes).isLessThan(200);
+        assertThat(run.log.writes).isLessThan(200);
     }
 
     @Test
@@ -122,8 +114,8 @@ final class QuotaSimulationTest {
         run.quiet = true;
         run.scheduler.runUntil(40_000 * MS);
         assertThat(run.members).allMatch(member -> member.ledger.isIdle());
-        assertThat(QuotaGrants.decode(run.grants).byRun()).isEmpty();
-        assertThat(run.counted()).isEqualTo(run.admitted * run.cost);
+        assertThat(QuotaGrants.decode(run.log.grants).byRun()).isEmpty();
+        assertThat(run.log.counted()).isEqualTo(run.admitted * run.cost);
     }
 
     @Test
@@ -134,7 +126,7 @@ final class QuotaSimulationTest {
             run.scheduler.runUntil(300_000 * MS);
 
             assertThat(run.admitted).isEqualTo(run.requests);
-            assertThat(run.counted()).isEqualTo(run.requests * run.cost);
+            assertThat(run.log.counted()).isEqualTo(run.requests * run.cost);
         });
     }
 
@@ -160,9 +152,9 @@ final class QuotaSimulationTest {
         run.quiet = true;
         run.scheduler.runUntil(45_000 * MS);
 
-        assertThat(run.grants).doesNotContainKey(QuotaGrants.RESETS);
+        assertThat(run.log.grants).doesNotContainKey(QuotaGrants.RESETS);
         assertThat(run.members).allMatch(member -> member.ledger.isIdle());
-        assertThat(run.counted()).isEqualTo(run.admitted * run.cost);
+        assertThat(run.log.counted()).isEqualTo(run.admitted * run.cost);
     }
 
     @ParameterizedTest
@@ -177,8 +169,8 @@ final class QuotaSimulationTest {
         member.ledger.refunds.add(new QuotaKey(member.account, 0));
         run.scheduler.runUntil(22_000 * MS);
 
-        assertThat(run.counted()).isEqualTo(count);
-        assertThat(run.grants.containsKey(QuotaGrants.RESETS)).isEqualTo(announced);
+        assertThat(run.log.counted()).isEqualTo(count);
+        assertThat(run.log.grants.containsKey(QuotaGrants.RESETS)).isEqualTo(announced);
     }
 
     private static final class Run {
@@ -190,18 +182,11 @@ final class QuotaSimulationTest {
         final double loss;
         final List<Member> members = new ArrayList<>();
         final Set<Long> running = new HashSet<>();
-        final Map<String, String> grants = new HashMap<>();
-
-        /** For each key, its count from each index on. */
-        final Map<Long, NavigableMap<Long, Long>> counts = new HashMap<>();
-
-        long index;
+        final QuotaLogModel log = new QuotaLogModel();
         long serial;
         long admitted;
         long countAtFirstDenial = -1;
         long undecided;
-        long claims;
-        long writes;
         long mayBeLost;
         boolean quiet;
         long nowMillis;
@@ -246,49 +231,6 @@ final class QuotaSimulationTest {
             scheduler.after(nanos - 1, () -> running.add(member.run));
         }
 
-        long counted() {
-            return counts.values().stream()
-                    .mapToLong(history -> history.lastEntry().getValue())
-                    .sum();
-        }
-
-        long count(long id, long at) {
-            Map.Entry<Long, Long> known =
-                    counts.getOrDefault(id, Collections.emptyNavigableMap()).floorEntry(at);
-            return known == null ? 0 : known.getValue();
-        }
-
-        /** Runs the command as it is encoded. Returns the call with its result. */
-        Runnable apply(QuotaLedger ledger, Command command) {
-            index++;
-            writes++;
-            if (!command.conditions().stream()
-                    .allMatch(wanted -> grants.getOrDefault(wanted.id(), "").equals(wanted.text()))) {
-                return ledger::onRejected;
-            }
-            command.changes()
-                    .forEach(change -> grants.compute(
-                            change.id(), (id, old) -> change.text().isEmpty() ? null : change.text()));
-            List<Long> ids = new ArrayList<>();
-            Set<Integer> refused = new HashSet<>();
-            command.rows().stream()
-                    .flatMap(rows -> Row.unpack(rows.packed()).stream())
-                    .forEach(row -> {
-                        long id = ByteBuffer.wrap(row.key()).getLong();
-                        long[] claim = Row.columns(row.value(), 2);
-                        claims += claim[1] == Long.MAX_VALUE ? 0 : 1;
-                        if (count(id, index) + claim[0] <= claim[1]) {
-                            counts.computeIfAbsent(id, any -> new TreeMap<>()).put(index, count(id, index) + claim[0]);
-                        } else {
-                            refused.add(ids.size());
-                        }
-                        ids.add(id);
-                    });
-            long at = index;
-            return () -> ledger.onWritten(
-                    at, refused, ids.stream().map(id -> count(id, at)).toList());
-        }
-
         /** The last of them is an edge node. */
         private final class Member implements QuotaCredit.Counts {
             final int number;
@@ -318,7 +260,7 @@ final class QuotaSimulationTest {
 
             @Override
             public long count(QuotaAccount of, long id) {
-                return Run.this.count(id, applied);
+                return log.count(id, applied);
             }
 
             void after(long nanos, Runnable action) {
@@ -330,7 +272,7 @@ final class QuotaSimulationTest {
             }
 
             void follow() {
-                applied = scheduler.now() < returnNanos ? applied : index;
+                applied = scheduler.now() < returnNanos ? applied : log.index;
                 after(random.nextLong((loss > 0 && random.nextInt(50) == 0 ? 3_000 : 5) * MS), this::follow);
             }
 
@@ -371,7 +313,7 @@ final class QuotaSimulationTest {
                 } else if (result == QuotaCredit.WAIT) {
                     undecided++;
                 } else if (countAtFirstDenial < 0) {
-                    countAtFirstDenial = Run.this.count(0, index);
+                    countAtFirstDenial = log.count(0, log.index);
                 }
             }
 
@@ -401,15 +343,15 @@ final class QuotaSimulationTest {
 
             Runnable take(QuotaLedger.Step step) {
                 if (step instanceof QuotaLedger.Write write) {
-                    return apply(ledger, QuotaRows.command(write));
+                    return log.apply(ledger, QuotaRows.command(write));
                 }
                 if (step instanceof QuotaLedger.Peek peek) {
                     List<Long> found = peek.keys().stream()
-                            .map(key -> Run.this.count(key.id(), index))
+                            .map(key -> log.count(key.id(), log.index))
                             .toList();
                     return () -> ledger.onCounts(found);
                 }
-                QuotaGrants read = QuotaGrants.decode(grants);
+                QuotaGrants read = QuotaGrants.decode(log.grants);
                 return () -> ledger.onGrants(read, Set.copyOf(running), scheduler.now());
             }
         }

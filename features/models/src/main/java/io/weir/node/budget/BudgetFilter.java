@@ -4,6 +4,7 @@ import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelBodies;
 import io.weir.node.models.ModelRequest;
 import io.weir.node.models.Operations;
+import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.DryRun;
@@ -205,6 +206,9 @@ final class BudgetFilter implements Filter {
                     cost));
             return result.isPresent();
         };
+        if (!reserved.isDone()) {
+            exchange.extendWait(SumLedger.ELECTION_NANOS);
+        }
         // The bill gets the reservation even if the request has ended meanwhile.
         return exchange.await(
                 reserved.isDone() ? reserved.thenApply(hold) : reserved.thenApplyAsync(hold, exchange.loop()),

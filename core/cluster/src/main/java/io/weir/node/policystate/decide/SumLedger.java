@@ -45,6 +45,9 @@ public final class SumLedger {
     /** Below the 5 s for which a request may wait. */
     private static final long MAX_WAIT_NANOS = 4_000 * MILLIS;
 
+    /** With regions, requests wait this much longer: until the others have noticed the loss of one, and have a leader again. */
+    public static final long ELECTION_NANOS = 8_000 * MILLIS;
+
     private static final int MAX_CLAIMS = 20_000;
     private static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -56,6 +59,7 @@ public final class SumLedger {
     private Map<String, Held> held = Map.of();
     private boolean resting;
     private int members;
+    private long maxWaitNanos = MAX_WAIT_NANOS;
     private long sweptNanos;
     private boolean stopping;
 
@@ -206,6 +210,10 @@ public final class SumLedger {
         accounts.values().forEach(this::rest);
     }
 
+    public void setRegions(boolean regions) {
+        maxWaitNanos = MAX_WAIT_NANOS + (regions ? ELECTION_NANOS : 0);
+    }
+
     /** Returns the standing credit of this sum. */
     public void onRecall(SumKey key) {
         SumAccount account = accounts.get(key);
@@ -247,7 +255,7 @@ public final class SumLedger {
     public void tick(long nowNanos, long nowMillis, boolean connected) {
         collect();
         while (!byAge.isEmpty()
-                && (!connected || byAge.element().decided || nowNanos - byAge.element().sinceNanos >= MAX_WAIT_NANOS)) {
+                && (!connected || byAge.element().decided || nowNanos - byAge.element().sinceNanos >= maxWaitNanos)) {
             byAge.remove().decide(Decision.UNKNOWN);
         }
         if (Math.abs(nowNanos - sweptNanos) >= HOLD_NANOS / 10) {

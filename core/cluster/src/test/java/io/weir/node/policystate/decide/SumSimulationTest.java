@@ -30,7 +30,6 @@ class SumSimulationTest {
         final SumLedger[] nodes = {new SumLedger(), new SumLedger(), new SumLedger()};
         final NavigableMap<Long, List<Runnable>> events = new TreeMap<>();
         long now = MILLIS;
-        final SumTerms terms = SumTerms.DEFAULT;
         long spent;
         long requests;
         long waits;
@@ -78,7 +77,7 @@ class SumSimulationTest {
             SumLedger node = nodes[random.nextInt(nodes.length)];
             long amount = 1 + random.nextLong(largest);
             requests++;
-            if (node.tryReserve(KEY, amount, CEILING, terms, now)) {
+            if (node.tryReserve(KEY, amount, CEILING, SumTerms.DEFAULT, now)) {
                 serve(node, amount, largest);
             } else {
                 waits++;
@@ -86,7 +85,7 @@ class SumSimulationTest {
                         KEY,
                         amount,
                         CEILING,
-                        terms,
+                        SumTerms.DEFAULT,
                         now,
                         decision -> after(0, () -> {
                             switch (decision) {
@@ -184,7 +183,7 @@ class SumSimulationTest {
                 .forEach(i -> simulation.after(
                         200L * i + 1,
                         () -> simulation.nodes[i % 3].reserve(
-                                KEY, CEILING / 5, CEILING, simulation.terms, simulation.now, decisions::add)));
+                                KEY, CEILING / 5, CEILING, SumTerms.DEFAULT, simulation.now, decisions::add)));
         simulation.run(0, 0);
 
         assertThat(decisions).hasSize(5).containsOnly(SumLedger.Decision.RESERVED);
@@ -196,11 +195,11 @@ class SumSimulationTest {
         SumLedger node = simulation.nodes[0];
         List<SumLedger.Decision> decisions = new ArrayList<>();
         simulation.counts[0] = 100;
-        node.reserve(KEY, 5, 150, simulation.terms, simulation.now, decisions::add);
-        simulation.after(100, () -> node.reserve(KEY, 1, 50, simulation.terms, simulation.now, decisions::add));
+        node.reserve(KEY, 5, 150, SumTerms.DEFAULT, simulation.now, decisions::add);
+        simulation.after(100, () -> node.reserve(KEY, 1, 50, SumTerms.DEFAULT, simulation.now, decisions::add));
         simulation.after(500, () -> {
             node.settle(KEY, 5, 1, stored -> {});
-            assertThat(node.tryReserve(KEY, 1, 50, simulation.terms, simulation.now))
+            assertThat(node.tryReserve(KEY, 1, 50, SumTerms.DEFAULT, simulation.now))
                     .isFalse();
         });
         simulation.run(0, 0);
@@ -214,13 +213,13 @@ class SumSimulationTest {
         Simulation simulation = new Simulation(1, false);
         SumLedger node = simulation.nodes[0];
         List<SumLedger.Decision> decisions = new ArrayList<>();
-        node.reserve(KEY, 100, CEILING, simulation.terms, simulation.now, decisions::add);
+        node.reserve(KEY, 100, CEILING, SumTerms.DEFAULT, simulation.now, decisions::add);
         simulation.after(100, () -> {
-            assertThat(node.tryReserve(KEY, 1, CEILING, simulation.terms, simulation.now))
+            assertThat(node.tryReserve(KEY, 1, CEILING, SumTerms.DEFAULT, simulation.now))
                     .isTrue();
-            assertThat(node.tryReserve(KEY, 1, 101, simulation.terms, simulation.now))
+            assertThat(node.tryReserve(KEY, 1, 101, SumTerms.DEFAULT, simulation.now))
                     .isFalse();
-            node.reserve(KEY, 1, 101, simulation.terms, simulation.now, decisions::add);
+            node.reserve(KEY, 1, 101, SumTerms.DEFAULT, simulation.now, decisions::add);
         });
         simulation.run(0, 0);
 

@@ -1,5 +1,6 @@
 package io.weir.node.quotas.decide;
 
+import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.quotas.decide.QuotaCredit.Counts;
 import io.weir.node.quotas.decide.QuotaCredit.View;
 import io.weir.node.quotas.decide.QuotaGrants.Holding;
@@ -84,6 +85,7 @@ public final class QuotaLedger {
     private Map<QuotaKey, Long> reporting = Map.of();
     private @Nullable Lookup lookup;
     private long lookupNanos;
+    private int lookupFailures;
 
     /** How far the nearest copy of the counts is known to be: this node's own, or that of its home. */
     private long copyIndex;
@@ -220,6 +222,11 @@ public final class QuotaLedger {
     /** Call when members have come, gone or become unreachable. */
     public void onMembers(boolean hasRegions, boolean isIsolated, long nowNanos) {
         regions = hasRegions;
+        if (isolated && !isIsolated && isStretched()) {
+            // The step under way has had no chance so far.
+            stepNanos = nowNanos;
+            failures = Math.min(failures, 1);
+        }
         isolated = isIsolated;
         watch(nowNanos);
     }
@@ -293,7 +300,7 @@ public final class QuotaLedger {
         refunds.drain();
         if (!decidesLocally(waiter, local)) {
             waiters.add(waiter);
-            if (isStuck(nowNanos) && !needsLookup(waiter)) {
+            if (isHopeless(waiter, nowNanos)) {
                 giveUp(waiter);
             }
         }
@@ -339,10 +346,19 @@ public final class QuotaLedger {
         return true;
     }
 
+    private long maxWaitNanos() {
+        return MAX_WAIT_NANOS + (regions ? SumLedger.ELECTION_NANOS : 0);
+    }
+
+    /** A request that lacks only its count needs no majority. */
+    private boolean isHopeless(Waiter waiter, long nowNanos) {
+        return isStuck(nowNanos) && (!needsLookup(waiter) || lookupFailures >= MAX_FAILURES);
+    }
+
     public boolean isStuck(long nowNanos) {
         return isolated && isStretched()
                 || failures >= MAX_FAILURES
-                || step != null && nowNanos - stepNanos >= MAX_WAIT_NANOS;
+                || step != null && nowNanos - stepNanos >= maxWaitNanos();
     }
 
     /** Whether the rest of the key's quota is the credit of nodes that do not report. They may be cut off, and not yet unreachable. */
@@ -379,11 +395,11 @@ public final class QuotaLedger {
         refunds.drain();
         credit.drain(unreported);
         for (Waiter waiter : List.copyOf(waiters)) {
-            boolean late = nowNanos - waiter.sinceNanos >= MAX_WAIT_NANOS;
+            boolean late = nowNanos - waiter.sinceNanos >= maxWaitNanos();
             if (late && isReserved(waiter, nowNanos)) {
                 waiters.remove(waiter);
                 waiter.callback.accept(QuotaCredit.DENIED);
-            } else if (late || isStuck(nowNanos) && !needsLookup(waiter)) {
+            } else if (late || isHopeless(waiter, nowNanos)) {
                 giveUp(waiter);
             }
         }
@@ -473,12 +489,9 @@ public final class QuotaLedger {
                 .map(waiter -> waiter.key)
                 .distinct()
                 .toList();
-        if (keys.isEmpty()
-                && copyIndex < view.recentIndex()
-                && local.index() < 0
-                && !isolated
-                && nowNanos - lookupNanos >= REPORT_NANOS) {
-            // Only to learn the index of the copy.
+        boolean probes = lookupFailures > 0 || copyIndex < view.recentIndex() && local.index() < 0 && !isolated;
+        if (keys.isEmpty() && probes && nowNanos - lookupNanos >= REPORT_NANOS) {
+            // Only to learn whether the copy replies, and its index.
             keys = accounts.stream()
                     .limit(1)
                     .map(account -> new QuotaKey(account, 0))
@@ -515,6 +528,7 @@ public final class QuotaLedger {
     public void onLookup(long index, Map<Long, Long> counts) {
         Lookup asked = Objects.requireNonNull(lookup);
         lookup = null;
+        lookupFailures = index < 0 ? lookupFailures + 1 : 0;
         noteCopy(index);
         View view = credit.view();
         if (index >= Math.max(view.floor(), view.recentIndex()) && view.recent().size() < MAX_UNREPORTED) {

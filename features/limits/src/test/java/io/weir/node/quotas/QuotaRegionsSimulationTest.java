@@ -1,0 +1,402 @@
+package io.weir.node.quotas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.quotas.decide.QuotaAccount;
+import io.weir.node.quotas.decide.QuotaCredit;
+import io.weir.node.quotas.decide.QuotaGrants;
+import io.weir.node.quotas.decide.QuotaKey;
+import io.weir.node.quotas.decide.QuotaLedger;
+import io.weir.policy.api.testkit.RegionLinks;
+import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Scheduler;
+import io.weir.policy.api.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Standing credit on five regions of ten nodes. Each admission is checked against the quota. */
+final class QuotaRegionsSimulationTest {
+    private static final long MS = 1_000_000;
+    private static final int NODES = 50;
+    private static final int SCHEDULES = Scale.of(1, 12);
+
+    @Test
+    void aQuietRegionServesEachKeyWithinItsCreditAndCountsOnceAfterHours() {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            World world = new World(seed, NODES, 50_000, 0.03);
+            world.pass(150);
+            assertThat(world.nodes).allMatch(node -> node.account.credit() == 30 && !node.ticking);
+            long calls = world.links.calls();
+            world.pass(3_600);
+            assertThat(world.links.calls()).isEqualTo(calls);
+
+            world.cut(0);
+            // These keys share a slot.
+            world.load(node -> node.region == 0, 10, 40, () -> (long) world.random.nextInt(3) << 32);
+            assertThat(world.admitted.values()).containsExactly(300L, 300L, 300L);
+            world.undecided = 0;
+            world.pass(4 * 3_600);
+            world.scheduler.after(5_000 * MS, world::heal);
+            world.load(node -> true, 2, 20, () -> 1 + world.random.nextInt(1_000));
+            world.pass(150);
+
+            assertThat(world.undecided + world.denied).isZero();
+            assertThat(world.log.counted()).isEqualTo(world.total());
+            assertThat(QuotaGrants.decode(world.log.grants).byRun().keySet()).isEqualTo(world.running);
+            assertThat(world.nodes).allMatch(node -> node.account.credit() == 30 && !node.ticking);
+        });
+    }
+
+    @Test
+    void aCutUnderLoadFailsNoRequestAndFewWait() {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            World world = new World(seed, NODES, 1_000_000, 0.03);
+            world.pass(120);
+            world.scheduler.after(3_000 * MS, () -> world.cut(Math.floorMod(seed, 2)));
+            world.load(node -> true, 10, 20, () -> world.random.nextInt(100_000));
+
+            assertThat(world.undecided + world.denied).isZero();
+            assertThat(world.waited).isLessThan(world.total() / 100);
+        });
+    }
+
+    @Test
+    void requestsWithoutCreditOutlastTheElection() {
+        World world = new World(Seeds.ofCommit(), 5, 100, 0);
+        world.cut(0);
+        world.load(node -> node.region > 0, 2, 10, () -> 0);
+
+        assertThat(world.total()).isEqualTo(80);
+    }
+
+    @Test
+    void noRequestFailsWhileAllNodesTakeTheirCredit() {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            World world = new World(seed, NODES, 1_000_000, 0.03);
+            world.load(node -> true, 2, 30, () -> world.random.nextInt(100));
+
+            assertThat(world.undecided + world.denied).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 5000", "true, 4970"})
+    void aKeyGetsTheCreditOfIdleNodesUnlessTheyAreCutOff(boolean cut, long expected) {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            World world = new World(seed, NODES, 5_000, 0.03);
+            world.pass(150);
+            if (cut) {
+                world.scheduler.after(22_000 * MS, () -> world.cut(1));
+            }
+            world.load(node -> node.region == 2, 20, 40, () -> 0);
+
+            assertThat(world.total()).isEqualTo(expected);
+            assertThat(world.undecided).isZero();
+        });
+    }
+
+    @Test
+    void nodesGetCreditAfterCrashesUntilThreeTimesTheCreditIsOut() {
+        World world = new World(Seeds.ofCommit(), 5, 10_000, 0.05);
+        for (int crashes = 0; crashes < 14; crashes++) {
+            world.pass(40);
+            assertThat(world.nodes.get(0).account.credit()).isEqualTo(crashes <= 10 ? 100 : 0);
+            world.crash(0);
+        }
+        world.load(node -> true, 100, 30, () -> 0);
+
+        assertThat(world.total()).isEqualTo(10_000 - 11 * 100);
+    }
+
+    @Test
+    void aNodeThatStartsWhileCutOffRefusesAtOnce() {
+        World world = new World(1, 5, 10_000, 0.05);
+        world.cut(0);
+        world.pass(10);
+        world.crash(0);
+        world.nodes.get(0).request(0);
+
+        assertThat(world.undecided).isOne();
+    }
+
+    @Test
+    void aNodeWithTheFormerCreditFollowsTheWiderMargin() {
+        World world = new World(Seeds.ofCommit(), 2, 2_000, 0.02);
+        world.pass(60);
+        world.credit = 0.1;
+        world.nodes.get(1).after(1, world.nodes.get(1)::configure);
+        world.pass(10);
+        world.links.cut(1);
+        // So slowly that the first node only reports.
+        world.load(node -> true, 4, 520, () -> 0);
+
+        assertThat(world.total()).isEqualTo(2_000);
+    }
+
+    @Test
+    void aLoweredQuotaLeavesRoomForAllCreditOfARegionThatIsCutOff() {
+        World world = new World(Seeds.ofCommit(), 5, 10_000, 0.05);
+        world.pass(40);
+        world.cut(0);
+        world.configure(2_000, 0.05);
+        world.pass(10);
+        world.load(node -> true, 50, 30, () -> 0);
+
+        assertThat(world.total()).isEqualTo(2_000);
+    }
+
+    @Test
+    void neverExceedsTheQuotaThroughCutsCrashesJoinsRefundsAndChanges() {
+        Seeds.ofCommit(Scale.of(4, 100)).forEach(seed -> {
+            int size = seed % 6 == 0 ? NODES : 10;
+            World world = new World(seed, size, 1_000, seed % 2 == 0 ? 0.1 : 0);
+            SplittableRandom random = world.random;
+            world.rejectedShare = random.nextInt(2) * 0.2;
+            world.pass(60);
+            for (int i = 0; i < 4; i++) {
+                double credit = List.of(0.0, 0.01, 0.05, 0.1).get(random.nextInt(4));
+                world.scheduler.after(
+                        random.nextLong(60_000 * MS),
+                        () -> world.configure(world.limit + 50L * random.nextInt(2), credit));
+                world.scheduler.after(
+                        random.nextLong(60_000 * MS),
+                        random.nextBoolean() ? world::join : () -> world.crash(random.nextInt(size)));
+            }
+            world.scheduler.after(random.nextLong(20_000 * MS), () -> world.cut(random.nextInt(RegionLinks.REGIONS)));
+            world.scheduler.after(random.nextLong(30_000 * MS, 50_000 * MS), world::heal);
+            // One key after the other reaches its end.
+            world.load(node -> true, 400 / size, 60, () -> world.scheduler.now() / (5_000 * MS) - random.nextInt(2));
+
+            assertThat(world.denied).isPositive();
+        });
+    }
+
+    /** The first node of each region is its core node, from whose copy the others read. */
+    private static final class World {
+        final Scheduler scheduler = new Scheduler();
+        final QuotaLogModel log = new QuotaLogModel();
+        final SplittableRandom random;
+        final RegionLinks links;
+        final List<Node> nodes = new ArrayList<>();
+        final Set<Long> running = new HashSet<>();
+        final long[] applied = new long[RegionLinks.REGIONS];
+        final Map<Long, Long> admitted = new HashMap<>();
+        long limit;
+        double credit;
+        double rejectedShare;
+        int isolated = -1;
+        long serial;
+        long undecided;
+        long denied;
+        long waited;
+
+        World(long seed, int size, long limit, double credit) {
+            random = new SplittableRandom(seed);
+            links = new RegionLinks(scheduler, random);
+            this.limit = limit;
+            this.credit = credit;
+            IntStream.range(0, size).forEach(any -> join());
+        }
+
+        long total() {
+            return admitted.values().stream().mapToLong(Long::longValue).sum();
+        }
+
+        void pass(long seconds) {
+            scheduler.runUntil(scheduler.now() + seconds * 1_000 * MS);
+        }
+
+        void load(Predicate<Node> where, int perSecondAndNode, int seconds, LongSupplier keys) {
+            for (int second = 0; second < seconds; second++) {
+                nodes.stream().filter(where).forEach(node -> random.longs(perSecondAndNode, 0, 1_000 * MS)
+                        .forEach(nanos -> node.after(nanos, () -> node.request(keys.getAsLong()))));
+                pass(1);
+            }
+            pass(13);
+        }
+
+        void join() {
+            nodes.add(new Node(nodes.size()));
+            changeMembers();
+        }
+
+        void crash(int number) {
+            nodes.set(number, new Node(number)).crashed = true;
+            changeMembers();
+        }
+
+        void cut(int region) {
+            links.cut(region);
+            scheduler.after(6_000 * MS, () -> {
+                isolated = region;
+                changeMembers();
+            });
+        }
+
+        void heal() {
+            links.heal();
+            nodes.stream().filter(node -> node.region == isolated).forEach(node -> {
+                node.run = ++serial;
+                node.ledger.continueAs(node.run);
+            });
+            isolated = -1;
+            changeMembers();
+        }
+
+        void configure(long nextLimit, double nextCredit) {
+            limit = nextLimit;
+            credit = nextCredit;
+            nodes.forEach(
+                    node -> links.send(node.region, () -> node.after(random.nextLong(2_000 * MS), node::configure)));
+        }
+
+        void changeMembers() {
+            running.clear();
+            for (Node node : nodes) {
+                if (node.region != isolated) {
+                    running.add(node.run);
+                }
+                node.ledger.onMembers(true, node.region == isolated, scheduler.now());
+                node.after(1, () -> {});
+            }
+        }
+
+        /** Returns the call with the result. */
+        Runnable take(QuotaLedger ledger, QuotaLedger.Step step) {
+            if (!(step instanceof QuotaLedger.Write write)) {
+                QuotaGrants read = QuotaGrants.decode(log.grants);
+                return () -> ledger.onGrants(read, Set.copyOf(running), scheduler.now());
+            }
+            Runnable result = log.apply(ledger, QuotaRows.command(write));
+            long index = log.index;
+            boolean recalls = log.recallIndex == index;
+            IntStream.range(0, RegionLinks.REGIONS)
+                    .forEach(region -> links.send(region, () -> {
+                        applied[region] = Math.max(applied[region], index);
+                        if (recalls) {
+                            nodes.stream()
+                                    .filter(node -> node.region == region)
+                                    .forEach(node -> node.after(
+                                            MS, () -> node.ledger.onRecall(applied[region], scheduler.now())));
+                        }
+                    }));
+            return result;
+        }
+
+        private final class Node implements QuotaCredit.Counts {
+            final int region;
+            final boolean core;
+            long run = ++serial;
+            final QuotaLedger ledger = new QuotaLedger(run);
+            QuotaAccount account = newAccount();
+            boolean crashed;
+            boolean ticking;
+            int waiting;
+
+            Node(int number) {
+                region = number % RegionLinks.REGIONS;
+                core = number == region;
+                configure();
+            }
+
+            QuotaAccount newAccount() {
+                return new QuotaAccount(1, limit, 1, false, Long.MAX_VALUE / 2, "~quota");
+            }
+
+            void configure() {
+                account = account.limit == limit ? account : newAccount();
+                ledger.keep(credit > 0 ? Map.of(account, Math.round(limit * credit)) : Map.of(), scheduler.now());
+            }
+
+            @Override
+            public long index() {
+                return core ? applied[region] : -1;
+            }
+
+            @Override
+            public long count(QuotaAccount of, long id) {
+                return log.count(id, applied[region]);
+            }
+
+            void after(long nanos, Runnable action) {
+                scheduler.after(nanos, () -> {
+                    if (!crashed) {
+                        action.run();
+                        advance();
+                    }
+                });
+            }
+
+            void request(long id) {
+                QuotaKey key = new QuotaKey(account, id);
+                long since = scheduler.now();
+                waiting++;
+                long result = ledger.take(account, id, this);
+                if (result == QuotaCredit.WAIT) {
+                    ledger.await(key, late -> decided(key, late, since), this, since);
+                } else {
+                    decided(key, result, since);
+                }
+            }
+
+            void decided(QuotaKey key, long result, long since) {
+                waiting--;
+                waited += scheduler.now() - since >= 20 * MS ? 1 : 0;
+                undecided += result == QuotaCredit.WAIT ? 1 : 0;
+                denied += result == QuotaCredit.DENIED ? 1 : 0;
+                if (result >= 0) {
+                    assertThat(admitted.merge(key.id(), 1L, Long::sum)).isLessThanOrEqualTo(limit);
+                    if (random.nextDouble() < rejectedShare) {
+                        after(random.nextLong(2_000 * MS), () -> {
+                            admitted.merge(key.id(), -1L, Long::sum);
+                            ledger.refunds.add(key);
+                        });
+                    }
+                }
+            }
+
+            void advance() {
+                ledger.nextLookup(this, scheduler.now()).ifPresent(lookup -> after(MS, () -> lookUp(lookup)));
+                ledger.next(this, running.size(), scheduler.now(), 0)
+                        .ifPresent(step -> links.call(region, () -> {
+                            Runnable result = take(ledger, step);
+                            return () -> after(0, result);
+                        }));
+                // Hours of ticks without an effect would only take time.
+                boolean skips = region == isolated && waiting == 0;
+                if (!ticking && !skips && !ledger.isIdle() && !ledger.isResting(scheduler.now())) {
+                    ticking = true;
+                    after(200 * MS, () -> {
+                        ticking = false;
+                        ledger.tick(scheduler.now());
+                    });
+                }
+            }
+
+            void lookUp(QuotaLedger.Lookup lookup) {
+                if (applied[region] >= lookup.index()) {
+                    select(lookup, applied[region]).run();
+                } else {
+                    links.call(region, () -> select(lookup, log.index));
+                }
+            }
+
+            Runnable select(QuotaLedger.Lookup lookup, long index) {
+                Map<Long, Long> counts = new HashMap<>();
+                lookup.keys().forEach(key -> counts.put(key.id(), log.count(key.id(), index)));
+                return () -> after(MS, () -> ledger.onLookup(index, counts));
+            }
+        }
+    }
+}
