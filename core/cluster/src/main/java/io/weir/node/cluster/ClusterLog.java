@@ -269,6 +269,11 @@ public final class ClusterLog implements Extension {
         return withMajority(() -> client.get(table, keys, TIMEOUT));
     }
 
+    /** Whether the voters are in several regions, so that an election takes seconds. */
+    public boolean spansRegions() {
+        return scope.members().hasRegions();
+    }
+
     /** See {@link LogClient#getNearby}. It needs no majority. */
     public CompletionStage<LogClient.Selection> getNearby(String table, List<byte[]> keys, long index) {
         return client.getNearby(table, keys, index, TIMEOUT);

@@ -3,6 +3,7 @@ package io.weir.node.idempotency;
 import io.weir.config.model.RequestKey;
 import io.weir.node.idempotency.FingerprintFilter.Fingerprint;
 import io.weir.node.idempotency.KeyState.Kind;
+import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.KeyReader;
@@ -165,6 +166,9 @@ final class IdempotencyFilter implements Filter {
             byte[] running = KeyState.withoutResponse(Kind.RUNNING, fingerprint.digest(), 0)
                     .encode();
             pending = records.claim(owner, key, running);
+            if (!pending.toCompletableFuture().isDone()) {
+                exchange.extendWait(SumLedger.ELECTION_NANOS);
+            }
             return exchange.await(pending, this::onClaim);
         }
 

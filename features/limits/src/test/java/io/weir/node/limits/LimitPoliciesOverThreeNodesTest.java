@@ -1,11 +1,16 @@
 package io.weir.node.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.policystate.HeldCredit;
 import io.weir.node.quotas.FormerQuotas;
+import io.weir.node.quotas.QuotaRows;
+import io.weir.node.quotas.decide.QuotaGrants;
 import io.weir.node.state.Limiter;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.InProcessCluster;
@@ -18,6 +23,7 @@ import io.weir.protocol.admin.LimitView;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +35,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bursts, combined keys, costs, shadow mode and quotas, with a client that changes nodes with each request. */
 @Tag("cluster")
@@ -245,6 +253,61 @@ final class LimitPoliciesOverThreeNodesTest {
                     .join();
             Await.until(() -> "the exact count", () -> used(nodes.view(policy)) == admitted.get());
         }
+    }
+
+    @Test
+    void standingCreditIsTakenAheadAndRecalledFromIdleNodes() {
+        try (Nodes nodes = new Nodes()) {
+            Policy.RateLimit policy =
+                    nodes.use("kept", "key: header:X-A, quota: { requests: 300, per: day, credit: 10% }");
+            nodes.limits.forEach(node -> node.keepCredit(List.of(policy)));
+            List<HeldCredit.Part> full = List.of(new HeldCredit.Part("quota", "kept", 10.0 / 300, 10.0 / 300));
+            Await.until(() -> "credit without a request", () -> IntStream.range(0, 3)
+                    .allMatch(node ->
+                            HeldCredit.of(nodes.cluster.system(node)).list().equals(full)));
+            assertThat(holdings(nodes))
+                    .as("for today and tomorrow")
+                    .hasSize(3)
+                    .allMatch(one -> one.grants().size() == 2);
+
+            long admitted = 0;
+            for (int i = 0; i < 303; i++) {
+                nodes.turn = 0;
+                admitted += nodes.admitted(1);
+            }
+            assertThat(admitted).isEqualTo(300);
+
+            now.set(Instant.parse("2027-04-01T00:00:01Z"));
+            assertThat(nodes.admitted(3)).isEqualTo(3);
+            Await.until(
+                    () -> "only the new period",
+                    () -> holdings(nodes).stream()
+                                    .filter(one -> one.grants().size() == 1)
+                                    .count()
+                            == 3);
+            nodes.limits.forEach(node -> node.keepCredit(List.of()));
+            Await.until(() -> "the credit is returned", () -> holdings(nodes).isEmpty());
+        }
+    }
+
+    private static Collection<QuotaGrants.Holding> holdings(Nodes nodes) {
+        return ClusterLog.get(nodes.cluster.system(0))
+                .read(QuotaRows.GRANTS, ClusterLog.PATIENCE)
+                .thenApply(QuotaGrants::decode)
+                .toCompletableFuture()
+                .join()
+                .byRun()
+                .values();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0%", "0.09%", "10.1%", "3", "much"})
+    void rejectsCreditOutsideOfItsRange(String credit) {
+        String text = "weir: 1\npolicies: [{ name: p, rate-limit: { key: all, quota: { requests: 9, per: day, credit: "
+                + credit + " } } }]";
+
+        assertThatThrownBy(() -> ConfigReader.read(text, "t.yaml").orThrow())
+                .hasMessageContainingAll("quota.credit", "from 0.1% to 10%");
     }
 
     private static long used(LimitView view) {
