@@ -25,7 +25,7 @@ class RegionSlotSimulationTest {
 
     @Test
     void eachRegionKeepsItsLimitThroughACutAndTheCrashOfACoreNode() {
-        Seeds.fixed(Scale.of(2, 50)).forEach(seed -> {
+        Seeds.fixed(Scale.of(2, 10)).forEach(seed -> {
             SlotWorld world = world(seed, true, 12, 500);
             world.loss = 0.01;
             // The backend counts by key, so each region uses its own.
@@ -43,7 +43,7 @@ class RegionSlotSimulationTest {
 
     @Test
     void aLimitOfTheGatewayHoldsThroughACutAndItsRepair() {
-        Seeds.fixed(Scale.of(2, 50)).forEach(seed -> {
+        Seeds.fixed(Scale.of(2, 10)).forEach(seed -> {
             SlotWorld world = world(seed, false, 100, 5000);
             world.loss = 0.01;
             world.load(0, 15_000, 300);

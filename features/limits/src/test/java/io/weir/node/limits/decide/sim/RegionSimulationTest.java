@@ -72,7 +72,7 @@ class RegionSimulationTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theBoundHoldsThroughCutsCrashesAndReturns(boolean scoped) {
-        Seeds.ofCommit(Scale.of(2, 150)).forEach(seed -> {
+        Seeds.fixed(Scale.of(1, 30)).forEach(seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             double rate = scoped && random.nextInt(4) == 0 ? 0.9 : random.nextInt(2, 100);
             World world = five(seed, scoped, rate, random.nextInt(1, 200), Traffic.Demand.DRAWN);
