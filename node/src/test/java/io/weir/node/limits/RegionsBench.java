@@ -223,15 +223,26 @@ class RegionsBench {
         private double waitingPercent() throws InterruptedException {
             List<Load> warmUp =
                     List.of(new Load(10, 100, RegionsBench::ofAnyCustomer), new Load(1, 500, chat("/much", 0)));
-            Await.sleep(15_000);
+            Await.sleep(25_000);
             stop(warmUp);
             long before = link.bytes();
             Load load = new Load(10, 100, RegionsBench::ofAnyCustomer);
+            Load control = new Load(1, 100, get("/key", 0)); // shows the delays of the machine
             Await.sleep(20_000);
-            stop(List.of(load));
+            stop(List.of(load, control));
             List<Answer> all = load.of(node -> true);
             note("between regions for a million requests, at " + all.size() / 20 + " a second: "
                     + (link.bytes() - before) / all.size() + " MB");
+            note(String.format(
+                    Locale.ROOT,
+                    "as slow as a round trip: %.2f %% on core nodes, %.2f %% on edge nodes, and %.2f %% without any limit",
+                    slowPercent(load.of(node -> node < REGIONS.size())),
+                    slowPercent(load.of(node -> node >= REGIONS.size())),
+                    slowPercent(control.of(node -> true))));
+            return slowPercent(all);
+        }
+
+        private static double slowPercent(List<Answer> all) {
             return 100.0
                     * all.stream()
                             .filter(one -> one.status() != 200
