@@ -83,6 +83,9 @@ class ProcessRegionsTest {
         cluster.set("2:weir.node.region=us");
         start(cluster, 2);
         awaitVoters(cluster, "node-0 eu, node-1 eu, node-2 us");
+        Await.until(() -> "a measured round trip", () -> cluster.get(0, "/metrics")
+                .lines()
+                .anyMatch(line -> line.matches("weir_region_round_trip.*\"us\".*")));
 
         start(cluster, 3);
         awaitVoters(cluster, "node-0 eu, node-2 us, node-3 ap");

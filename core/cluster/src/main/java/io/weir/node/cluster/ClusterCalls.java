@@ -142,6 +142,15 @@ public final class ClusterCalls implements NodeCalls {
     }
 
     @Override
+    public boolean isFar(String node) {
+        Members members = Members.of(system);
+        return members.hasRegions()
+                && members.all().stream()
+                        .anyMatch(member ->
+                                !members.isNear(member) && Members.name(member).equals(node));
+    }
+
+    @Override
     public List<String> absent() {
         return absent.names();
     }

@@ -204,7 +204,10 @@ public final class CursorPull<C> {
     /** The nodes that get this node's announcements. */
     private List<Node> receivers(List<Node> nodes) {
         List<Node> cores = nodes.stream().filter(Node::core).toList();
-        List<Node> reachable = cores.stream().filter(Node::reachable).toList();
+        List<Node> anywhere = cores.stream().filter(Node::reachable).toList();
+        List<Node> near =
+                anywhere.stream().filter(core -> !calls.isFar(core.name())).toList();
+        List<Node> reachable = near.isEmpty() ? anywhere : near;
         // The view is that of the home. This node may still fail to reach a core node, or that one may fail to store.
         boolean failing = peers.values().stream().anyMatch(peer -> peer.announcement.failing);
         return calls.isCore() || !settings.relayed() || reachable.isEmpty() || failing

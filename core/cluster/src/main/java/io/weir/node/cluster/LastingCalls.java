@@ -61,6 +61,11 @@ public final class LastingCalls implements NodeCalls {
     }
 
     @Override
+    public boolean isFar(String node) {
+        return calls.isFar(node);
+    }
+
+    @Override
     public List<String> absent() {
         return calls.absent();
     }

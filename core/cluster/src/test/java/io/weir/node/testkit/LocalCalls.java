@@ -116,6 +116,12 @@ public final class LocalCalls implements NodeCalls {
         listener.run();
     }
 
+    /** The nodes whose names end with "far" are a second region. */
+    @Override
+    public boolean isFar(String node) {
+        return name.endsWith("far") != node.endsWith("far");
+    }
+
     @Override
     public boolean isCore() {
         return !name.startsWith("edge");

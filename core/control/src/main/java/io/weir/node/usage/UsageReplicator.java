@@ -9,13 +9,18 @@ import io.weir.node.usage.UsageStore.Content;
 import io.weir.node.usage.UsageStore.Cursor;
 import io.weir.node.usage.UsageStore.Listing;
 import io.weir.node.usage.UsageStore.Segment;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
 
 /** Saves this node's counts, and copies from another node the segments that are newer there. Thread-safe, never blocks. */
 final class UsageReplicator implements CursorPull.Store<Cursor> {
@@ -33,10 +38,11 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
     private final Worker disk;
     private final Runnable onStored;
 
-    record Wanted(List<Segment> segments) {}
+    /** @param deflated for another region: the segment of the current minute is sent whole at each change */
+    record Wanted(List<Segment> segments, boolean deflated) {}
 
     /** @param handled how many of the wanted segments this covers, including those that are gone */
-    record Fetched(List<Content> contents, int handled) {}
+    record Fetched(List<Content> contents, int handled, boolean deflated) {}
 
     UsageReplicator(UsageCollector collector, UsageStore store, NodeCalls calls, Worker disk, Runnable onStored) {
         this.onStored = onStored;
@@ -75,10 +81,27 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
         int handled = 0;
         for (long bytes = 0; handled < wanted.segments.size() && bytes < BATCH_BYTES; handled++) {
             Optional<Content> content = store.get(wanted.segments.get(handled));
-            content.ifPresent(contents::add);
+            if (content.isPresent()) {
+                contents.add(wanted.deflated ? deflate(content.get()) : content.get());
+            }
             bytes += content.map(found -> found.bytes().length).orElse(0);
         }
-        return new Fetched(contents, handled);
+        return new Fetched(contents, handled, wanted.deflated);
+    }
+
+    private static Content deflate(Content plain) throws IOException {
+        Deflater fast = new Deflater(Deflater.BEST_SPEED);
+        try (InputStream in = new DeflaterInputStream(new ByteArrayInputStream(plain.bytes()), fast)) {
+            return new Content(plain.segment(), in.readAllBytes());
+        } finally {
+            fast.end();
+        }
+    }
+
+    private static Content inflate(Content deflated) throws IOException {
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(deflated.bytes()))) {
+            return new Content(deflated.segment(), in.readAllBytes());
+        }
     }
 
     @Override
@@ -99,9 +122,11 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
                         : calls.call(
                                         node,
                                         FETCH,
-                                        new Wanted(needed.stream()
-                                                .limit(BATCH_SEGMENTS)
-                                                .toList()),
+                                        new Wanted(
+                                                needed.stream()
+                                                        .limit(BATCH_SEGMENTS)
+                                                        .toList(),
+                                                calls.isFar(node)),
                                         CALL_TIMEOUT)
                                 .thenCompose(this::keep)
                                 .thenCompose(handled -> fetch(node, needed.subList(handled, needed.size()))));
@@ -109,7 +134,8 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
 
     private CompletionStage<Integer> keep(Fetched fetched) {
         return disk.call(() -> {
-            for (Content content : fetched.contents) {
+            for (Content sent : fetched.contents) {
+                Content content = fetched.deflated ? inflate(sent) : sent;
                 if (!UsageTable.isIntact(content.bytes())) {
                     throw new IOException("usage was damaged on its way from another node");
                 }

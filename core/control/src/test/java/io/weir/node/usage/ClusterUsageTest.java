@@ -83,7 +83,7 @@ class ClusterUsageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"b", "edge-1"})
+    @ValueSource(strings = {"b", "edge-1", "far"})
     void aNodeThatWasOnlyCutOffIsMissingAndNeverListedAsCrashed(String name) throws IOException {
         Node witness = start("a");
         Node cutOff = start(name);

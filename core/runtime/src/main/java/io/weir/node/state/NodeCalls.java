@@ -48,6 +48,9 @@ public interface NodeCalls {
 
     boolean isCore();
 
+    /** Whether that member is in another region. */
+    boolean isFar(String node);
+
     /**
      * Serves the topic, and returns the handler for this node's own use. On an edge node that asks one core node after the other, and
      * runs the handler itself only if none replies.
