@@ -202,7 +202,9 @@ final class NodeProcess {
     }
 
     private boolean timeOutHeld() {
-        held.forEach(guard -> guard.timeOutHeld(System.nanoTime()));
+        long maxNanos =
+                settings.region().isEmpty() ? StalenessGuard.MAX_HELD_NANOS : StalenessGuard.MAX_HELD_IN_REGION_NANOS;
+        held.forEach(guard -> guard.timeOutHeld(System.nanoTime(), maxNanos));
         return !held.isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.faults;
 
-import static io.weir.node.faults.Timeline.RECOVERY_MILLIS;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.weir.node.faults.Event.Change;
@@ -85,7 +84,7 @@ final class ChangeChecks {
         if (timeline.started(host, read.at()) >= change.end() || confirmedByAll) {
             return false;
         }
-        if (change.missing().contains(host.toString()) && read.at() < change.end() + RECOVERY_MILLIS) {
+        if (change.missing().contains(host.toString()) && read.at() < change.end() + timeline.recoveryMillis) {
             return true;
         }
         // A revocation is also acknowledged by a node that cannot pass it on yet.
@@ -97,8 +96,8 @@ final class ChangeChecks {
     private boolean reached(Host host, Change change, Request read) {
         return timeline.onMajoritySide(host, change.at(), change.end())
                 || Stream.concat(timeline.faults().stream().map(fault -> fault.at() - 1), Stream.of(read.at()))
-                        .filter(at -> at >= change.end() + RECOVERY_MILLIS && at <= read.at())
-                        .anyMatch(at -> timeline.connected(host, at - RECOVERY_MILLIS, at));
+                        .filter(at -> at >= change.end() + timeline.recoveryMillis && at <= read.at())
+                        .anyMatch(at -> timeline.connected(host, at - timeline.recoveryMillis, at));
     }
 
     /** All acknowledged revisions form one sequence: one content for each number, and later changes have higher numbers. */
@@ -131,7 +130,7 @@ final class ChangeChecks {
                 .filter(change -> !change.acknowledged() && change.status() != 404)
                 .filter(change -> timeline.onMajoritySide(change.host(), change.at(), change.end()))
                 .filter(change -> timeline.last(change.end(), fault -> fault.kind() != Kind.FILL_DISK)
-                        < change.at() - RECOVERY_MILLIS)
+                        < change.at() - timeline.recoveryMillis)
                 .filter(change -> !timeline.sometime(
                         change.at(),
                         change.end(),

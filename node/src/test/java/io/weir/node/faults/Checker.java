@@ -47,7 +47,7 @@ final class Checker {
         byHost.forEach((host, statuses) -> {
             List<Status> run = new ArrayList<>();
             for (Status status : statuses) {
-                if (timeline.recovered(status.at(), status.end()) && !agrees(status, changes)) {
+                if (timeline.recovered(status.at(), status.end()) && !agrees(status, changes, timeline)) {
                     run.add(status);
                 } else {
                     endRun(run, found);
@@ -58,11 +58,11 @@ final class Checker {
         return found;
     }
 
-    private static boolean agrees(Status status, List<Change> changes) {
+    private static boolean agrees(Status status, List<Change> changes, Timeline timeline) {
         return status.ready()
                 && status.members().containsAll(EVERYONE)
                 && changes.stream()
-                        .noneMatch(change -> change.end() < status.at() - Timeline.RECOVERY_MILLIS
+                        .noneMatch(change -> change.end() < status.at() - timeline.recoveryMillis
                                 && change.revision() > status.revision());
     }
 
@@ -84,7 +84,7 @@ final class Checker {
     private static List<Violation> status(History history, Timeline timeline, List<Violation> broken) {
         List<Status> content = history.all(Status.class).stream()
                 .filter(Status::saysNoProblems)
-                .filter(status -> timeline.last(status.end(), fault -> true) < status.at() - Timeline.RECOVERY_MILLIS
+                .filter(status -> timeline.last(status.end(), fault -> true) < status.at() - timeline.recoveryMillis
                         || timeline.onMajoritySide(status.host(), status.at(), status.end()))
                 .toList();
         return broken.stream()

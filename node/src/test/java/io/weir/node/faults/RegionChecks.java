@@ -70,7 +70,7 @@ final class RegionChecks {
 
     /** One other region was cut off, and all faults of the last recovery time were in it. */
     private boolean isBesideALostRegion(Request request) {
-        long from = request.at() - Timeline.RECOVERY_MILLIS;
+        long from = request.at() - timeline.recoveryMillis;
         return !MAY_FAIL.contains(request.route())
                 && timeline.sometime(from, request.end(), state -> !state.cuts().isEmpty())
                 && Host.CORES.stream()

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** A running cluster with its clients, backends and observers. Only in a JVM that has its own namespaces. */
 final class Run implements AutoCloseable {
@@ -225,14 +226,16 @@ final class Run implements AutoCloseable {
                     .map(Request::key)
                     .distinct()
                     .toList();
-            onAll(host -> requestAll(host, route, used));
+            onAll(host -> inParts(used, part -> requestAll(host, route, part)));
         }
         onAll(host -> clients.request(host, Route.CALM, "calm-0"));
         onAll(clients::usage);
-        history.requests(Route.CREDIT).stream()
-                .map(Request::key)
-                .distinct()
-                .forEach(key -> clients.count(Host.C1, key));
+        inParts(
+                history.requests(Route.CREDIT).stream()
+                        .map(Request::key)
+                        .distinct()
+                        .toList(),
+                part -> part.forEach(key -> clients.count(Host.C1, key)));
         closed.set(true);
         observers.forEach(CompletableFuture::join);
     }
@@ -245,6 +248,16 @@ final class Run implements AutoCloseable {
                 return;
             }
         }
+    }
+
+    /** Between regions, requests in a row would mostly wait for round trips. */
+    private void inParts(List<String> keys, Consumer<List<String>> action) {
+        int parts = history.regions ? 8 : 1;
+        IntStream.range(0, parts)
+                .mapToObj(part -> keys.subList(keys.size() * part / parts, keys.size() * (part + 1) / parts))
+                .map(part -> CompletableFuture.runAsync(() -> action.accept(part), threads))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     /** For all hosts at once. */

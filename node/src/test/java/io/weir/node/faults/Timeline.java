@@ -22,6 +22,9 @@ final class Timeline {
     /** The time that the cluster has after a repair. */
     static final long RECOVERY_MILLIS = 15_000;
 
+    /** A node that joins again from another region also waits for dozens of round trips. */
+    private static final long IN_REGIONS_MILLIS = 25_000;
+
     /** Before the history, the cluster has always been whole. */
     private static final long ALWAYS = Long.MIN_VALUE / 2;
 
@@ -114,6 +117,7 @@ final class Timeline {
         }
     }
 
+    final long recoveryMillis;
     private final List<Injected> injected;
     /** Each start is at the time when it counts as a repair. */
     private final List<Injected> faults;
@@ -122,6 +126,7 @@ final class Timeline {
     private final NavigableMap<Long, State> states = new TreeMap<>();
 
     Timeline(History history) {
+        recoveryMillis = history.regions ? IN_REGIONS_MILLIS : RECOVERY_MILLIS;
         injected = history.all(Injected.class);
         readies = history.all(Ready.class);
         List<Listening> listenings = history.all(Listening.class);
@@ -219,14 +224,14 @@ final class Timeline {
      */
     boolean onMajoritySide(Host host, long from, long to) {
         return readySince(host, from)
-                .map(ready -> connected(host, Math.max(ready, from - RECOVERY_MILLIS), to))
+                .map(ready -> connected(host, Math.max(ready, from - recoveryMillis), to))
                 .orElse(false);
     }
 
     /** Whether the host's region, cut off or not, has had no other fault for the time of a recovery, or since the start of its nodes. */
     boolean hasIntactRegion(Host host, long from, long to) {
         return !sometime(
-                        from - RECOVERY_MILLIS,
+                        from - recoveryMillis,
                         to,
                         state -> !state.cutsOnlyARegion()
                                 || !state.frozen().isEmpty()
@@ -265,6 +270,6 @@ final class Timeline {
 
     /** Whether no fault was in effect during the period, nor for the time of a recovery before it. */
     boolean recovered(long from, long to) {
-        return !sometime(from - RECOVERY_MILLIS, to, state -> !state.isWhole());
+        return !sometime(from - recoveryMillis, to, state -> !state.isWhole());
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.cluster;
 
 import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.log.Command;
 import io.weir.node.log.Frame;
 import io.weir.node.log.LogClient;
@@ -72,6 +73,10 @@ public final class ClusterLog implements Extension {
 
     final LogClient client;
     final TableFiles copies;
+
+    /** How far the voters of earlier actor systems have come. */
+    volatile Position formerlyApplied = Position.NONE;
+
     private final NodeScope scope;
     private final Mailbox mailbox;
 
@@ -170,6 +175,11 @@ public final class ClusterLog implements Extension {
     void detach() {
         Attachment last = attachment();
         last.ended = true;
+        last.voters
+                .get()
+                .map(Tables::position)
+                .filter(applied -> !formerlyApplied.includes(applied))
+                .ifPresent(applied -> formerlyApplied = applied);
         last.voters = Optional::empty;
         last.subscriptions.forEach(Subscription::end);
         if (scope.isObsolete(last.system)) {
@@ -266,12 +276,12 @@ public final class ClusterLog implements Extension {
 
     /** See {@link LogClient#get}. */
     public CompletionStage<LogClient.Selection> get(String table, List<byte[]> keys) {
-        return withMajority(() -> client.get(table, keys, TIMEOUT));
+        return withMajority(() -> client.get(table, keys, withElection(TIMEOUT)));
     }
 
-    /** Whether the voters are in several regions, so that an election takes seconds. */
-    public boolean spansRegions() {
-        return scope.members().hasRegions();
+    /** Extends a timeout for which a request waits, so that it outlasts the loss of the leader's region. */
+    public Duration withElection(Duration timeout) {
+        return scope.members().hasRegions() ? timeout.plusNanos(RegionLoss.ELECTION_NANOS) : timeout;
     }
 
     /** See {@link LogClient#getNearby}. It needs no majority. */

@@ -225,7 +225,7 @@ public final class CoreLog implements Extension {
     public CompletionStage<Boolean> startAlone() {
         return server.thenApplyAsync(
                 own -> {
-                    alone = own.serveStored();
+                    alone = own.serveStored(ClusterLog.get(system).formerlyApplied);
                     if (alone) {
                         ClusterLog.get(system).startAlone();
                     }

@@ -6,7 +6,6 @@ import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
 import io.weir.node.log.Table;
-import io.weir.node.policystate.decide.SumLedger;
 import io.weir.policy.api.ClusterRecords;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
@@ -241,8 +240,7 @@ public final class BoundedRecords {
         CompletionStage<ClusterRecords.Result> insert(int attempts) {
             Command insert = known.insert(first, terms.maxBytes(), terms.maxBytesOfOwner());
             CompletableFuture<Optional<LogClient.Written>> reply = log.writeRows(
-                            insert,
-                            ClusterPolicyStates.TIMEOUT.plusNanos(log.spansRegions() ? SumLedger.ELECTION_NANOS : 0))
+                            insert, log.withElection(ClusterPolicyStates.TIMEOUT))
                     .toCompletableFuture();
             // An isolated node fails at once, and has sent nothing. Otherwise the claim may have taken effect.
             // It cannot follow its release, because the commands of a node keep their order.

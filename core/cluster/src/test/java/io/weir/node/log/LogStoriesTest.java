@@ -92,10 +92,12 @@ class LogStoriesTest {
             world.isolate(List.of(alone));
             alone.run().client.write(Command.of(Checks.SET, Map.of("unfinished", "x")), Duration.ofSeconds(1));
             world.run(LONG_MILLIS);
+            Position applied = alone.run().tables().orElseThrow().position();
             alone.crash();
             alone.start();
             world.run(LONG_MILLIS);
-            assertThat(alone.server().serveStored()).isTrue();
+            assertThat(alone.server().serveStored(applied)).isTrue();
+            assertThat(alone.run().tables().orElseThrow().position()).isEqualTo(applied);
             alone.run().client.distrust();
             await(world, () -> !alone.run().client.isBehind());
             world.checks.hasAll(alone.run());

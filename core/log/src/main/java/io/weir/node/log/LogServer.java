@@ -184,11 +184,13 @@ public final class LogServer {
      * For a voter that has started and hears no leader: until it does, clients without a copy get the result of all stored entries. The
      * disk does not tell which of them are final, and leaving one out could undo a revocation.
      *
+     * @param applied how far an earlier voter of this process has come
      * @return false unless this node votes, and its files are intact
      */
-    public boolean serveStored() {
+    public boolean serveStored(Position applied) {
         provisional = store.replayIntact().orElse(null);
         if (provisional != null) {
+            provisional.tables().finalUntil(applied.history().equals(store.history()) ? applied.index() : 0);
             tables = Optional.of(provisional.tables());
         }
         return provisional != null;
@@ -510,7 +512,6 @@ public final class LogServer {
             voter.state().since(sync.from(), source).ifPresent(reply);
         } else if (call instanceof Frame.Select select
                 && select.atLeast() > 0
-                && provisional == null
                 && tables.filter(applied -> applied.index() >= select.atLeast()).isPresent()) {
             reply.accept(LogState.select(tables.orElseThrow(), select));
         } else if (voter != null && voter.leads()) {

@@ -138,7 +138,12 @@ public final class Tables {
         return index;
     }
 
-    Position position() {
+    /** The entries after this index may not be final, so no reader may rely on their indexes. */
+    void finalUntil(long last) {
+        index = Math.min(index, last);
+    }
+
+    public Position position() {
         return new Position(history, index);
     }
 

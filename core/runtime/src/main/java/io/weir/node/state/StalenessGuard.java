@@ -16,6 +16,9 @@ public final class StalenessGuard {
     /** How long a request may wait while the node joins again. */
     public static final long MAX_HELD_NANOS = 15_000_000_000L;
 
+    /** The same on a node with a region, which may have to fetch tables from far away. */
+    public static final long MAX_HELD_IN_REGION_NANOS = 60_000_000_000L;
+
     /** Returned when the node cannot catch up in time. */
     public static final Problem OUT_OF_DATE =
             Problem.of(503, "node-out-of-date", "This node has not caught up with the cluster; try another node");
@@ -106,8 +109,8 @@ public final class StalenessGuard {
     }
 
     /** Times out the waiters that have been held for too long. */
-    public void timeOutHeld(long nowNanos) {
-        releaseBefore(nowNanos - MAX_HELD_NANOS);
+    public void timeOutHeld(long nowNanos, long maxNanos) {
+        releaseBefore(nowNanos - maxNanos);
     }
 
     private void releaseBefore(long sinceNanos) {

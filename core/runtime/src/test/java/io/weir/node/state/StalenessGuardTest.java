@@ -44,10 +44,10 @@ class StalenessGuardTest {
 
     @Test
     void aRequestIsHeldForALimitedTime() {
-        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS - 1);
+        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS - 1, StalenessGuard.MAX_HELD_NANOS);
         assertThat(outcomes).isEmpty();
 
-        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS);
+        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS, StalenessGuard.MAX_HELD_NANOS);
         assertThat(outcomes).containsExactly(false);
     }
 

@@ -1,9 +1,9 @@
 package io.weir.node.idempotency;
 
 import io.weir.config.model.RequestKey;
+import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.idempotency.FingerprintFilter.Fingerprint;
 import io.weir.node.idempotency.KeyState.Kind;
-import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.KeyReader;
@@ -166,10 +166,15 @@ final class IdempotencyFilter implements Filter {
             byte[] running = KeyState.withoutResponse(Kind.RUNNING, fingerprint.digest(), 0)
                     .encode();
             pending = records.claim(owner, key, running);
-            if (!pending.toCompletableFuture().isDone()) {
-                exchange.extendWait(SumLedger.ELECTION_NANOS);
+            return exchange.await(patiently(pending), this::onClaim);
+        }
+
+        /** The log ends the wait by its own timeout, which is longer between regions. */
+        private <T> CompletionStage<T> patiently(CompletionStage<T> reply) {
+            if (!reply.toCompletableFuture().isDone()) {
+                exchange.extendWait(RegionLoss.ELECTION_NANOS);
             }
-            return exchange.await(pending, this::onClaim);
+            return reply;
         }
 
         private Outcome onClaim(ClusterRecords.Result result) {
@@ -210,7 +215,8 @@ final class IdempotencyFilter implements Filter {
             return exchange.await(
                     due,
                     now -> exchange.await(
-                            records.get(owner, key), found -> found.isPresent() ? onFound(found.get()) : claim()));
+                            patiently(records.get(owner, key)),
+                            found -> found.isPresent() ? onFound(found.get()) : claim()));
         }
 
         private Outcome replay(KeyState state) {

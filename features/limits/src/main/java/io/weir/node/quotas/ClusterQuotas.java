@@ -4,6 +4,7 @@ import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Row;
@@ -11,7 +12,6 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Tables;
 import io.weir.node.policystate.HeldCredit;
 import io.weir.node.policystate.LedgerDriver;
-import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -495,7 +495,7 @@ public final class ClusterQuotas {
 
         @Override
         public long extraWaitNanos() {
-            return SumLedger.ELECTION_NANOS;
+            return RegionLoss.ELECTION_NANOS;
         }
 
         private void reply(QuotaKey key, long result, Executor loop, Waiter waiter) {

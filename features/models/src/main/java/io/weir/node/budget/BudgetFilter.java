@@ -1,10 +1,10 @@
 package io.weir.node.budget;
 
+import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelBodies;
 import io.weir.node.models.ModelRequest;
 import io.weir.node.models.Operations;
-import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.DryRun;
@@ -207,7 +207,7 @@ final class BudgetFilter implements Filter {
             return result.isPresent();
         };
         if (!reserved.isDone()) {
-            exchange.extendWait(SumLedger.ELECTION_NANOS);
+            exchange.extendWait(RegionLoss.ELECTION_NANOS);
         }
         // The bill gets the reservation even if the request has ended meanwhile.
         return exchange.await(

@@ -247,12 +247,13 @@ public final class LinkState {
         boolean isNew = !sameHome || registration != view.registration();
         // A change also goes on without a node that is merely late.
         boolean wasAway = home == null
-                || homeCutOff
                 || stay != view.stay()
                 || wasSilent && (isNew || revision != view.revision())
                 || rested && view.revision() > effects.revision();
         rested = false;
         home = view.core();
+        // A region that has served on its own goes on while it catches up, which can take long.
+        boolean onItsOwn = homeCutOff || view.cutOff();
         homeCutOff = view.cutOff();
         registration = view.registration();
         revision = view.revision();
@@ -262,7 +263,7 @@ public final class LinkState {
         if (isNew) {
             effects.registered(view.core());
         }
-        if (wasAway && !homeCutOff) {
+        if (wasAway && !onItsOwn) {
             effects.reconnected();
         }
         boolean differs = view.entries() != effects.entriesDigest();

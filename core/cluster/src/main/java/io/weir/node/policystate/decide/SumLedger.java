@@ -1,5 +1,6 @@
 package io.weir.node.policystate.decide;
 
+import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.policy.api.ClusterState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,9 +45,6 @@ public final class SumLedger {
 
     /** Below the 5 s for which a request may wait. */
     private static final long MAX_WAIT_NANOS = 4_000 * MILLIS;
-
-    /** With regions, requests wait this much longer: until the others have noticed the loss of one, and have a leader again. */
-    public static final long ELECTION_NANOS = 8_000 * MILLIS;
 
     private static final int MAX_CLAIMS = 20_000;
     private static final long UNLIMITED = Long.MAX_VALUE;
@@ -211,7 +209,7 @@ public final class SumLedger {
     }
 
     public void setRegions(boolean regions) {
-        maxWaitNanos = MAX_WAIT_NANOS + (regions ? ELECTION_NANOS : 0);
+        maxWaitNanos = MAX_WAIT_NANOS + (regions ? RegionLoss.ELECTION_NANOS : 0);
     }
 
     /** Returns the standing credit of this sum. */

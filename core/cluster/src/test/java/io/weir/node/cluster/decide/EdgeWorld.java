@@ -386,7 +386,7 @@ final class EdgeWorld {
         /** A core node of the majority did not know it when it began to serve. */
         boolean servedUnknown;
 
-        private long catchUps;
+        long catchUps;
 
         Edge(String address) {
             super(address);

@@ -36,18 +36,18 @@ class RegionalHomesTest {
     }
 
     @RepeatedTest(20)
-    void aRegionThatIsCutOffStaysTogetherAndCatchesUpAfterwards() {
+    void aRegionThatIsCutOffStaysTogetherAndHoldsNoRequestAfterwards() {
         near.cutOff = true;
         world.severed = "eu";
         EdgeWorld.Edge late = world.new Edge("eu/late");
         settle();
-        world.revision++;
+        long held = edge.catchUps;
         assertThat(List.of(edge, late)).allMatch(one -> one.sheltered && "eu/core".equals(one.home));
         near.cutOff = false;
         world.severed = "";
         settle();
-        assertThat(List.of(edge, late))
-                .allMatch(one -> !one.sheltered && "eu/core".equals(one.home) && one.liveRevision == world.revision);
+        assertThat(List.of(edge, late)).allMatch(one -> !one.sheltered && "eu/core".equals(one.home));
+        assertThat(edge.catchUps).isEqualTo(held);
     }
 
     @RepeatedTest(20)

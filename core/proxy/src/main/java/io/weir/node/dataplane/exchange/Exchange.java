@@ -278,7 +278,7 @@ public final class Exchange {
         enter(Phase.AWAIT);
         progress.awaited = true;
         // The guard ends the wait sooner.
-        client().setDeadline(record.startNanos + StalenessGuard.MAX_HELD_NANOS + AWAIT_NANOS);
+        client().setDeadline(record.startNanos + StalenessGuard.MAX_HELD_IN_REGION_NANOS + AWAIT_NANOS);
         loop.snapshots()
                 .freshness()
                 .await(record.startNanos, loop.events(), current -> continueWith(() -> onSnapshot(terms, current)));

@@ -1,6 +1,6 @@
 package io.weir.node.quotas.decide;
 
-import io.weir.node.policystate.decide.SumLedger;
+import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.quotas.decide.QuotaCredit.Counts;
 import io.weir.node.quotas.decide.QuotaCredit.View;
 import io.weir.node.quotas.decide.QuotaGrants.Holding;
@@ -347,7 +347,7 @@ public final class QuotaLedger {
     }
 
     private long maxWaitNanos() {
-        return MAX_WAIT_NANOS + (regions ? SumLedger.ELECTION_NANOS : 0);
+        return MAX_WAIT_NANOS + (regions ? RegionLoss.ELECTION_NANOS : 0);
     }
 
     /** A request that lacks only its count needs no majority. */
