@@ -24,6 +24,11 @@ public final class SumAccount {
     /** No credit is taken from the last part of the ceiling. */
     private static final int MARGIN_DIVISOR = 25;
 
+    /** A part of such a ceiling that is lost in a crash would exceed any limit that the key gets later. */
+    private static final long NO_REAL_CEILING = 1_000_000_000_000_000_000L;
+
+    private static final int STANDING_IN_RESERVATIONS = 4_096;
+
     public final SumKey key;
 
     /** Below 0, it is a debt. */
@@ -114,6 +119,9 @@ public final class SumAccount {
      */
     long standingCredit(long own) {
         long share = Math.round(limit(ceiling) * terms.credit()) / holders;
+        if (ceiling >= NO_REAL_CEILING && lastAmount < share / STANDING_IN_RESERVATIONS) {
+            share = lastAmount * STANDING_IN_RESERVATIONS;
+        }
         long room = (creditLimit() - seen.sum.taken() + own) / 2;
         return room >= share ? share : room >= lastAmount ? room : 0;
     }

@@ -59,6 +59,7 @@ public final class SumLedger {
     private int members;
     private long maxWaitNanos = MAX_WAIT_NANOS;
     private long sweptNanos;
+    private boolean hadStanding;
     private boolean stopping;
 
     public enum Count {
@@ -184,6 +185,7 @@ public final class SumLedger {
         SumAccount account = accounts.computeIfAbsent(key, SumAccount::new);
         account.usedNanos = nowNanos;
         account.terms = terms;
+        hadStanding |= account.isStanding();
         Waiter waiter = new Waiter(amount, ceiling, nowNanos, callback);
         // They would pile up while the node is cut off.
         while (!account.waiters.isEmpty() && account.waiters.element().decided) {
@@ -426,10 +428,11 @@ public final class SumLedger {
     }
 
     /** Ahead of the end, so that no request is denied for credit that lies unused on another node. */
-    private static boolean needsRecall(SumAccount account, List<Waiter> denied, long nowNanos) {
+    private boolean needsRecall(SumAccount account, List<Waiter> denied, long nowNanos) {
         ClusterState.Sum sum = account.seen.sum();
         long unspent = account.limit(account.ceiling) - sum.settled();
-        return account.isStanding()
+        // After a change of its terms, other nodes may still have standing credit of this key.
+        return (account.isStanding() || hadStanding && !denied.isEmpty())
                 && (account.recallNanos.isEmpty() || nowNanos - account.recallNanos.getAsLong() >= RECALL_NANOS)
                 && nowNanos - account.usedNanos < HOLD_NANOS
                 && sum.taken() > sum.settled()
