@@ -5,6 +5,7 @@ import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.log.Change;
 import io.weir.node.log.FileDisk;
 import io.weir.node.log.FixedState;
+import io.weir.node.log.Frame;
 import io.weir.node.log.LogServer;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Loop;
@@ -32,6 +33,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.slf4j.Logger;
@@ -100,7 +102,7 @@ public final class CoreLog implements Extension {
                         disk,
                         new SecureRandom(),
                         retention());
-                log.setServer(frame -> loop.execute(() -> opened.receive(frame)), opened::tables);
+                log.setServer(frame -> receive(opened, frame), opened::tables);
                 opened.start();
                 server.complete(opened);
             } catch (IOException | RuntimeException e) {
@@ -113,6 +115,19 @@ public final class CoreLog implements Extension {
         system.getWhenTerminated().thenRun(thread::shutdown);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return server.copy();
+    }
+
+    /** Requests on edge nodes wait for nearby reads, so those do not queue behind the writes of the log. */
+    private void receive(LogServer own, Frame.ToServer frame) {
+        if (LogServer.isNearby(frame)) {
+            system.dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> {
+                if (!own.serveNearby(frame)) {
+                    loop.execute(() -> own.receive(frame));
+                }
+            });
+        } else {
+            loop.execute(() -> own.receive(frame));
+        }
     }
 
     private Retention retention() {

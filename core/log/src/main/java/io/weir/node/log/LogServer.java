@@ -1,6 +1,7 @@
 package io.weir.node.log;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -496,7 +497,35 @@ public final class LogServer {
         changed();
     }
 
+    /** Whether {@link #serveNearby} may reply to it. */
+    public static boolean isNearby(Frame.ToServer frame) {
+        return frame instanceof Frame.Request request
+                && request.call() instanceof Frame.Select select
+                && select.atLeast() > 0;
+    }
+
+    /** Any thread; blocks on the disk. Replies to a read that this voter's tables are new enough for, and returns whether it has. */
+    public boolean serveNearby(Frame.ToServer frame) {
+        Tables applied = tables.orElse(null);
+        if (applied != null
+                && frame instanceof Frame.Request request
+                && request.call() instanceof Frame.Select select
+                && select.atLeast() > 0
+                && applied.index() >= select.atLeast()) {
+            try {
+                network.send(request.origin(), LogState.select(applied, select));
+                return true;
+            } catch (UncheckedIOException e) {
+                LOG.debug("a table cannot be read", e); // it reports its damage, and the leader replies
+            }
+        }
+        return false;
+    }
+
     private void serve(Frame.Request request) {
+        if (serveNearby(request)) {
+            return;
+        }
         Consumer<Frame> reply = frame -> network.send(request.origin(), frame);
         Voter voter = store.voter().orElse(null);
         Frame.Call call = request.call();
@@ -510,10 +539,6 @@ public final class LogServer {
                 && voter != null
                 && (voter.leader().isPresent() || !own && host.sheltersEdges())) {
             voter.state().since(sync.from(), source).ifPresent(reply);
-        } else if (call instanceof Frame.Select select
-                && select.atLeast() > 0
-                && tables.filter(applied -> applied.index() >= select.atLeast()).isPresent()) {
-            reply.accept(LogState.select(tables.orElseThrow(), select));
         } else if (voter != null && voter.leads()) {
             lead(voter, call, reply);
         } else if (call instanceof Frame.Read read && read.set().isEmpty() && isAloneWithoutDisk()) {

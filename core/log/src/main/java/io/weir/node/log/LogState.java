@@ -182,6 +182,7 @@ final class LogState {
     }
 
     static Frame.Selected select(Tables tables, Frame.Select select) {
+        long index = tables.index(); // first: on another thread, the rows may be later ones
         Table table = tables.table(select.table());
         List<Row> keys = Row.unpack(select.keys());
         List<Row> rows = select.limit() > 0
@@ -189,7 +190,7 @@ final class LogState {
                 : keys.stream()
                         .map(row -> new Row(row.key(), table.get(row.key())))
                         .toList();
-        return new Frame.Selected(select.id(), tables.index(), Row.pack(rows));
+        return new Frame.Selected(select.id(), index, Row.pack(rows));
     }
 
     /** Returns the reply to the proposer, if this part completes a batch that is not outdated. */
