@@ -189,7 +189,6 @@ run_regions_bench() {
     [ $# = 1 ] || fail "usage: weir bench regions"
     missing=
     need_fault_tools
-    command -v socat >/dev/null || missing="$missing socat"
     # shellcheck disable=SC2086
     [ -z "$missing" ] || install $missing
     find_java

@@ -72,6 +72,7 @@ final class RegionChecks {
     private boolean isBesideALostRegion(Request request) {
         long from = request.at() - timeline.recoveryMillis;
         return !MAY_FAIL.contains(request.route())
+                && !request.detail().equals("idempotency-result-unknown") // its first request was in that region
                 && timeline.sometime(from, request.end(), state -> !state.cuts().isEmpty())
                 && Host.CORES.stream()
                         .map(Host::neighbours)

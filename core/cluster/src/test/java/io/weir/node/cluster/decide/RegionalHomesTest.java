@@ -43,8 +43,10 @@ class RegionalHomesTest {
         settle();
         long held = edge.catchUps;
         assertThat(List.of(edge, late)).allMatch(one -> one.sheltered && "eu/core".equals(one.home));
-        near.cutOff = false;
+        near.alive = false; // it has been removed, and joins as a new member
         world.severed = "";
+        settle();
+        near = world.new Core("eu/core");
         settle();
         assertThat(List.of(edge, late)).allMatch(one -> !one.sheltered && "eu/core".equals(one.home));
         assertThat(edge.catchUps).isEqualTo(held);
