@@ -173,7 +173,13 @@ final class WeirNode implements RejoinLoop.Node {
         }
         own.awaitEnd();
         if (own.wasReplaced() && !stopRequested.get()) {
-            new FileDisk(settings.dataDir()).delete();
+            // A voter that has resigned keeps its log until a leader tells it that it was removed.
+            if (CoreLog.get(own.system())
+                    .status()
+                    .filter(log -> log.self().stored() > 0)
+                    .isEmpty()) {
+                new FileDisk(settings.dataDir()).delete();
+            }
             return REPLACED;
         }
         return exitStatus();

@@ -249,9 +249,10 @@ public final class CoreLog implements Extension {
                 loop::execute);
     }
 
-    /** Of a member or a voter, also an absent one. Empty if it has none, and unless regions are in effect. Core nodes only. */
+    /** Of a member or a voter, also an absent one. Empty if it has none, and unless all members or all voters have one. Core nodes only. */
     public String regionOf(String name) {
-        return regions.filter(known -> Members.of(system).hasRegions())
+        return regions.filter(known -> Members.of(system).hasRegions()
+                        || status.filter(known::coversVoters).isPresent())
                 .map(known -> known.of(name))
                 .orElse("");
     }

@@ -163,8 +163,12 @@ public final class EdgeRoster implements Extension {
 
     private RosterState.Cores cores() {
         Members members = Members.of(system);
-        Optional<String> obstacle =
-                members.isCore() && members.isUp() ? Optional.empty() : Optional.of("it is starting or stopping");
+        // Edge nodes leave a good home for one in their region, which may still be fetching its tables.
+        boolean current = !members.hasRegions()
+                || ClusterLog.get(system).whenCaughtUp().toCompletableFuture().isDone();
+        Optional<String> obstacle = members.isCore() && members.isUp() && current
+                ? Optional.empty()
+                : Optional.of("it is starting or stopping");
         return new RosterState.Cores(
                 members.cores().stream()
                         .map(core -> node(core, members.isReachable(core)))

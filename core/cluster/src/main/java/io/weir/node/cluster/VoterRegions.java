@@ -37,6 +37,12 @@ final class VoterRegions {
                 .orElseGet(() -> logged.getOrDefault(name, ""));
     }
 
+    /** If so, a member without a region does not open the seat of an absent region to others. */
+    boolean coversVoters(LogStatus status) {
+        return status.votes()
+                && status.voters().stream().noneMatch(voter -> of(voter.name()).isEmpty());
+    }
+
     /** @param again runs after a write, during which the voters may have changed */
     void record(LogStatus status, Runnable again) {
         if (status.self().role() != Peer.Role.LEADER || !status.votes() || !entries.caughtUp()) {

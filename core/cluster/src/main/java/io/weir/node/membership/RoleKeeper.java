@@ -288,13 +288,15 @@ final class RoleKeeper {
                 nodes(members.edges().stream()
                         .filter(edge -> edge.hasRole(Members.AUTO_ROLE) && members.isReachable(edge))),
                 System.nanoTime());
-        seating.locate(members.hasRegions() ? regions(members) : Map.of());
+        boolean located =
+                !CoreLog.get(system).regionOf(Members.name(members.self())).isEmpty();
+        seating.locate(located ? regions(members) : Map.of());
         return seating.plan(asking, System.nanoTime());
     }
 
     private Map<String, String> regions(Members members) {
         Map<String, String> regions = new HashMap<>();
-        members.all().forEach(member -> regions.put(Members.name(member), members.region(member)));
+        members.all().forEach(member -> regions.put(Members.name(member), Members.configuredRegion(member)));
         voterNames().forEach(name -> regions.put(name, CoreLog.get(system).regionOf(name)));
         open.values().stream()
                 .flatMap(asked -> Stream.ofNullable(asked.question().applicant()))

@@ -216,7 +216,9 @@ final class ConfigFollower {
     /** For the history. The log has the revision in any case. */
     private void store(LoggedRevision live) {
         try {
-            if (!stored.same(live.mark()) && !log.isProvisional()) {
+            if (log.isProvisional()) {
+                retries.wakeAfter(Backoff.LAST); // it may never become final
+            } else if (!stored.same(live.mark())) {
                 staging.store().adopt(live.mark(), live.text());
                 stored = live.mark();
             }

@@ -166,13 +166,13 @@ public final class ClusterRegistrations implements RegistrationService {
     /** For a node that starts while its region is cut off. No renewal could be stored since the cut, whose time is not known. */
     static List<Registration> lastRenewed(Collection<Registration> stored, Instant now) {
         Map<String, Instant> lastExpiry = stored.stream()
-                .filter(one -> !one.expires().isAfter(now))
                 .collect(Collectors.toMap(
                         Registration::upstream,
                         Registration::expires,
                         BinaryOperator.maxBy(Comparator.<Instant>naturalOrder())));
         return stored.stream()
-                .filter(one -> one.expires().plus(RENEWAL_SPREAD).isAfter(lastExpiry.getOrDefault(one.upstream(), now)))
+                .filter(one -> one.expires().isAfter(now)
+                        || one.expires().plus(RENEWAL_SPREAD).isAfter(lastExpiry.getOrDefault(one.upstream(), now)))
                 .toList();
     }
 

@@ -18,7 +18,12 @@ final class ClusterRegistrationsTest {
     @Test
     void aNodeThatStartsCutOffKeepsThoseThatWereRenewedLast() {
         List<Registration> stored = List.of(
-                expiring("a", 100), expiring("a", 480), expiring("a", 500), expiring("a", 9_000), expiring("b", 300));
+                expiring("a", 100),
+                expiring("a", 480),
+                expiring("a", 500),
+                expiring("b", 9_000),
+                expiring("b", 3_000),
+                expiring("b", 300));
 
         assertThat(ClusterRegistrations.lastRenewed(stored, Instant.ofEpochSecond(2_000)))
                 .isEqualTo(stored.subList(1, 5));

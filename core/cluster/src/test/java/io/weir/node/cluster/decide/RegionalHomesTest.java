@@ -47,6 +47,7 @@ class RegionalHomesTest {
         world.severed = "";
         settle();
         near = world.new Core("eu/core");
+        world.run(5 * EdgeWorld.SECOND); // it catches up before it accepts edge nodes
         settle();
         assertThat(List.of(edge, late)).allMatch(one -> !one.sheltered && "eu/core".equals(one.home));
         assertThat(edge.catchUps).isEqualTo(held);
