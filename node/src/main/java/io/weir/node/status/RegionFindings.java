@@ -68,10 +68,7 @@ final class RegionFindings {
             return finding(
                     Finding.WARNING,
                     region.name(),
-                    "has no voter: its nodes depend on another region. "
-                            + (all < cluster.regions().size()
-                                    ? "Raise weir.cluster.cores, or start a core node there"
-                                    : "Start a core node there"));
+                    "has no voter: its nodes depend on another region. Start a core node there");
         }
         return own * 2 < all
                 ? Optional.empty()

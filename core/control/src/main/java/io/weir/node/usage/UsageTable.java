@@ -39,6 +39,9 @@ final class UsageTable {
     /** Of what follows the rows of version 1. Release 0.2.0 stops reading before it, and adds up rows that it cannot tell apart. */
     private static final int VERSION = 2;
 
+    /** Precedes the region, which follows the rows of version 2. Tables without it have no region. */
+    private static final int VERSION_WITH_REGION = 3;
+
     private final Rows summary = new Rows();
     private final Rows byConsumer = new Rows();
     private long requests;
@@ -227,7 +230,8 @@ final class UsageTable {
             counts.cost = decodeUnsignedVarLong(in);
             counts.last = decodeUnsignedVarLong(in);
         }
-        return new Decoded(detailed && in.hasRemaining() ? text(in, seen) : "", rows);
+        boolean located = detailed && in.hasRemaining() && decodeUnsignedVarLong(in) == VERSION_WITH_REGION;
+        return new Decoded(located ? text(in, seen) : "", rows);
     }
 
     /** A text is its number, followed by its characters where it first occurs. */
@@ -348,6 +352,7 @@ final class UsageTable {
                     encodeUnsignedVarLong(out, row.getValue().last);
                 }
                 if (!region.isEmpty()) {
+                    encodeUnsignedVarLong(out, VERSION_WITH_REGION);
                     writeText(out, region, seen);
                 }
             } catch (IOException e) {
