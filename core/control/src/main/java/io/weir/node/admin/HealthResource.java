@@ -140,11 +140,13 @@ final class HealthResource {
         lifecycle.repairing().ifPresent(missing::add);
         addConfiguration(opened, missing);
         // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
-        if (!opened.caughtUp().getAsBoolean() && !opened.cluster().isolated()) {
-            missing.add("the cluster's revocations");
-        } else if (opened.tokenFreshness().isStale(System.nanoTime())) {
+        boolean lacksRevocations =
+                !opened.caughtUp().getAsBoolean() && !opened.cluster().isolated();
+        if (opened.tokenFreshness().isStale(System.nanoTime())) {
             String failure = opened.config().failure();
             missing.add(failure.isEmpty() ? "the changes since this node was away" : failure);
+        } else if (lacksRevocations) {
+            missing.add("the cluster's revocations");
         }
         if (!opened.node().listening().getAsBoolean()) {
             missing.add("listeners");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
+import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.ReplicationResult;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -22,6 +23,7 @@ class RevocationResourceTest {
 
     @BeforeEach
     void start() {
+        node.freshness = new StalenessGuard(); // the usual one is shared by all tests
         admin = AdminClient.of(node);
     }
 
@@ -108,5 +110,14 @@ class RevocationResourceTest {
         HttpResponse<String> response = admin.get("/health/ready");
         assertThat(response.statusCode()).isEqualTo(503);
         assertThat(response.body()).contains("the cluster's revocations");
+    }
+
+    @Test
+    void afterAPauseItWaitsForAllChanges() throws Exception {
+        node.get(FakeRevocations.class).caughtUp = false;
+        node.freshness.expire(System.nanoTime());
+        assertThat(admin.get("/health/ready").body())
+                .contains("the changes since this node was away")
+                .doesNotContain("revocations");
     }
 }
