@@ -196,7 +196,11 @@ class CheckerTest {
                 read(4, C3, 401),
                 fault(5, Kind.START.of(C1)));
 
-        assertThat(Report.of("seed 7", history, KnownFailures.parse(List.of(), ""))
+        assertThat(Report.of(
+                                "seed 7",
+                                history,
+                                KnownFailures.parse(List.of(), ""),
+                                at -> Stream.of("a warning before " + at))
                         .text())
                 .startsWith("seed 7 FAILED: it broke changes\n")
                 .endsWith(
@@ -205,6 +209,9 @@ class CheckerTest {
                              0.000 s  add on c1: k (10 ms): 201
                              1.000 s  kill [c1]
                              3.000 s  request 3, /key on c2: k (10 ms): 401
+
+                          The logs until then:
+                          a warning before 3010
                         """);
     }
 

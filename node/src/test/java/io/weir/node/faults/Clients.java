@@ -119,6 +119,17 @@ final class Clients {
         return hosts(body(admin(host, "GET", "/v1/cluster", "")).path("voters"));
     }
 
+    /** The members that are core nodes, voters or not. Not recorded. */
+    List<Host> cores(Host host) {
+        List<String> names = body(admin(host, "GET", "/v1/cluster", ""))
+                .path("members")
+                .valueStream()
+                .filter(member -> member.path("role").asText().equals("core"))
+                .map(member -> member.path("name").asText())
+                .toList();
+        return Host.ALL.stream().filter(one -> names.contains(one.toString())).toList();
+    }
+
     /** Empty unless this node leads. Not recorded. */
     List<Host> votersIfLeader(Host host) {
         JsonNode voters = body(admin(host, "GET", "/v1/cluster", "")).path("voters");

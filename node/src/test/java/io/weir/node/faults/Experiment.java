@@ -112,7 +112,8 @@ final class Experiment {
                             ? name
                             : name + " (./weir test --faults " + String.join(" ", scheduleWords) + ")",
                     run.history,
-                    name.equals(SABOTAGE) ? Sabotage.EXPECTED : KnownFailures.of(name));
+                    name.equals(SABOTAGE) ? Sabotage.EXPECTED : KnownFailures.of(name),
+                    at -> NodeLogs.before(folder, run.history, at));
             if (name.equals(SABOTAGE)) {
                 Sabotage.checkFaults(run, ext4);
             }

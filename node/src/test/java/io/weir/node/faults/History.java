@@ -1,5 +1,6 @@
 package io.weir.node.faults;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +11,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class History {
     final Pace pace;
     final boolean regions;
+
+    final Instant start = Instant.now();
 
     private final long begun = System.nanoTime();
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();

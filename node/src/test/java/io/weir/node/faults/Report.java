@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
 record Report(String text, List<String> objections) {
     private static final int FAULTS_SHOWN = 6;
 
-    static Report of(String name, History history, KnownFailures known) {
+    /** @param logs gives what the nodes have logged shortly before a moment of the history */
+    static Report of(String name, History history, KnownFailures known, LongFunction<Stream<String>> logs) {
         Map<Promise, List<Violation>> broken = Checker.check(history).stream()
                 .collect(Collectors.groupingBy(Violation::promise, TreeMap::new, Collectors.toList()));
         List<String> objections = known.objections(broken.keySet());
@@ -48,6 +50,13 @@ record Report(String text, List<String> objections) {
                     .forEach(event ->
                             text.append("  ").append(History.line(event)).append('\n'));
         });
+        broken.values().stream()
+                .map(violations -> violations.get(0))
+                .filter(first -> !known.has(first.promise()))
+                .mapToLong(Violation::from)
+                .min()
+                .ifPresent(at -> text.append("\n  The logs until then:\n")
+                        .append(logs.apply(at).map(line -> "  " + line + "\n").collect(Collectors.joining())));
         return new Report(text.toString(), objections);
     }
 

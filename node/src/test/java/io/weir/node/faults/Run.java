@@ -71,10 +71,18 @@ final class Run implements AutoCloseable {
         machines = new Machines(folder, history, network, backends.configuration(), discovery, ext4, autoRoles);
         // The history begins with a whole cluster.
         Clients unrecorded = new Clients(machines, new History(pace));
+        if (regions) {
+            // If a region starts late, a node of another has taken its seat, and starts again as an edge node.
+            Await.until(() -> "one core node in each region", () -> {
+                List<Host> cores = unrecorded.cores(Host.C3);
+                return cores.size() == Host.CORES.size() && RegionChecks.coversAll(cores);
+            });
+        }
         for (Host host : Host.ALL) {
-            Await.until(
-                    () -> host + " has all members",
-                    () -> unrecorded.status(host).members().size() == Host.ALL.size());
+            Await.result(
+                    status -> host + " is ready with all members: " + status,
+                    () -> unrecorded.status(host),
+                    status -> status.ready() && status.members().size() == Host.ALL.size());
         }
         clients = new Clients(machines, history);
         observe(5 * WATCH_MILLIS, machines::restartEnded);
