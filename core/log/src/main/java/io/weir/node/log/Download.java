@@ -1,30 +1,45 @@
 package io.weir.node.log;
 
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches the base of one table from a voter, block by block. Its caller asks again for as long as it lacks one. Confined to one loop. */
+/**
+ * Fetches the bases of tables from a voter, block by block. Most are small, and would mainly wait for round trips, so several are under way
+ * at once. Its caller asks again for as long as it lacks one. Confined to one loop.
+ */
 final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
     private static final long SILENCE_MILLIS = 3_000;
+
+    /** Each has one block under way, which the other messages of that voter queue behind. */
+    private static final int MAX_TABLES = 4;
 
     private final TableDisk disk;
     private final Loop loop;
     private final Network network;
     private final boolean forServer;
-    private final Consumer<String> onComplete;
+    private final Consumer<Set<String>> onComplete;
+    private final Map<String, Transfer> transfers = new TreeMap<>();
+    private final Set<String> fetched = new HashSet<>();
     private String source = "";
-    private String table = "";
-    private Position position = Position.NONE;
-    private long offset;
-    private long askedMillis;
-    private boolean writing;
+    private long activeMillis;
     private boolean failing;
 
-    /** @param onComplete gets the name of the table */
-    Download(TableDisk disk, Loop loop, Network network, boolean forServer, Consumer<String> onComplete) {
+    private static final class Transfer {
+        Position position = Position.NONE;
+        long offset;
+        boolean writing;
+    }
+
+    /** @param onComplete gets the names of the tables when the last of them has arrived */
+    Download(TableDisk disk, Loop loop, Network network, boolean forServer, Consumer<Set<String>> onComplete) {
         this.disk = disk;
         this.loop = loop;
         this.network = network;
@@ -33,65 +48,77 @@ final class Download {
     }
 
     boolean isUnderWay() {
-        return writing || !table.isEmpty() && loop.millis() - askedMillis < SILENCE_MILLIS;
+        return transfers.values().stream().anyMatch(transfer -> transfer.writing)
+                || !transfers.isEmpty() && loop.millis() - activeMillis < SILENCE_MILLIS;
     }
 
-    void start(String from, String name) {
+    /** Takes up those that were interrupted, if the source is the same. */
+    void start(String from, List<String> tables) {
         if (!isUnderWay()) {
-            offset = from.equals(source) && name.equals(table) ? offset : 0;
+            transfers.keySet().retainAll(from.equals(source) ? tables : List.of());
             source = from;
-            table = name;
-            ask();
+            fetched.clear();
+            for (String table : tables) {
+                if (transfers.size() < MAX_TABLES) {
+                    transfers.putIfAbsent(table, new Transfer());
+                }
+            }
+            transfers.forEach(this::ask);
         }
     }
 
-    private void ask() {
-        askedMillis = loop.millis();
+    private void ask(String table, Transfer transfer) {
+        activeMillis = loop.millis();
         network.send(
                 source,
                 new Frame.Fetch(
                         network.self(),
                         forServer,
                         table,
-                        offset,
+                        transfer.offset,
                         disk.newest(table).orElse(null)));
     }
 
     void receive(String from, TableDisk.Block block) {
-        if (writing || !from.equals(source) || !block.table().equals(table) || block.offset() != offset) {
+        Transfer transfer = transfers.get(block.table());
+        if (transfer == null || transfer.writing || !from.equals(source) || block.offset() != transfer.offset) {
             return;
         }
-        if (offset > 0 && !block.position().equals(position)) {
-            offset = 0;
-            ask();
+        if (transfer.offset > 0 && !block.position().equals(transfer.position)) {
+            transfer.offset = 0;
+            ask(block.table(), transfer);
             return;
         }
-        position = block.position();
-        writing = true;
+        activeMillis = loop.millis();
+        transfer.position = block.position();
+        transfer.writing = true;
         disk.worker().execute(() -> {
             try {
                 disk.receive(block);
-                loop.execute(() -> written(block));
+                loop.execute(() -> written(transfer, block));
             } catch (IOException e) {
-                loop.execute(() -> failed(e));
+                loop.execute(() -> failed(transfer, block.table(), e));
             }
         });
     }
 
-    private void written(TableDisk.Block block) {
-        writing = false;
-        offset = block.end();
-        if (offset < block.size()) {
-            ask();
-        } else {
-            LOG.info("{} MiB of the table {} have been fetched from {}", block.size() >> 20, table, source);
+    private void written(Transfer transfer, TableDisk.Block block) {
+        transfer.writing = false;
+        transfer.offset = block.end();
+        if (transfer.offset < block.size()) {
+            ask(block.table(), transfer);
+            return;
+        }
+        LOG.info("{} MiB of the table {} have been fetched from {}", block.size() >> 20, block.table(), source);
+        transfers.remove(block.table());
+        fetched.add(block.table());
+        if (transfers.isEmpty()) {
             failing = false;
-            table = "";
-            onComplete.accept(block.table());
+            onComplete.accept(Set.copyOf(fetched));
         }
     }
 
-    private void failed(IOException e) {
+    private void failed(Transfer transfer, String table, IOException e) {
         if (!failing) {
             LOG.error(
                     "the table {} cannot be stored in {}: {}. This node is behind the cluster until it can",
@@ -100,7 +127,7 @@ final class Download {
                     e.getMessage());
         }
         failing = true;
-        writing = false;
-        offset = 0;
+        transfer.writing = false;
+        transfer.offset = 0;
     }
 }

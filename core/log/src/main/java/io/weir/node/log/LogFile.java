@@ -209,7 +209,8 @@ final class LogFile implements RaftStore {
     }
 
     void requireTables() throws DamagedException {
-        Optional<String> lacking = snapshot.stream().findFirst().flatMap(this::lacking);
+        Optional<String> lacking = snapshot.stream().findFirst().flatMap(chunk -> lacking(chunk).stream()
+                .findFirst());
         if (lacking.isPresent()) {
             throw new DamagedException(tables().damage()
                     .orElse("the table " + lacking.get() + " in " + tables() + " is missing or from another time"));
@@ -323,8 +324,8 @@ final class LogFile implements RaftStore {
         return disk.tables();
     }
 
-    /** The first table whose base this node lacks for a snapshot. */
-    Optional<String> lacking(RaftWire.Chunk chunk) {
+    /** The tables whose bases this node lacks for a snapshot. */
+    List<String> lacking(RaftWire.Chunk chunk) {
         return Tables.lacking(tables(), chunk.piece().saved(), new Position(identity.history(), chunk.index()));
     }
 

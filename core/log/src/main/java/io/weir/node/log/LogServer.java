@@ -35,8 +35,6 @@ public final class LogServer {
     private static final long MAX_LEAVING_MILLIS = 4_000;
     private static final int MAX_HOPS = 3;
 
-    /** After the last block that any node has fetched. */
-    private static final long LOAN_MILLIS = 30_000;
     /** The reply to {@link Frame.Remove} has this key. */
     static final String REMOVAL = "removal";
 
@@ -47,6 +45,7 @@ public final class LogServer {
     private final LogStore store;
     private final TableDisk tableDisk;
     private final Download download;
+    private final Upload upload;
     private final Digests digests;
     private final Housekeeping housekeeping = new Housekeeping();
     private final Random random;
@@ -76,8 +75,6 @@ public final class LogServer {
     /** See {@link #serveStored}. */
     private @Nullable LogState provisional;
 
-    private long fetchedMillis;
-    private boolean lending;
     private long repairedMillis = Long.MIN_VALUE / 2;
     private OptionalLong suspectedSince = OptionalLong.empty();
     private String loggedProblem = "";
@@ -145,6 +142,7 @@ public final class LogServer {
         peers = new Peers(loop);
         tableDisk = disk.tables();
         download = new Download(tableDisk, loop, network, true, this::onFetched);
+        upload = new Upload(tableDisk, loop, network);
         this.random = random;
         digests = new Digests(loop, tableDisk.reader(), this::digested);
         store = new LogStore(
@@ -241,45 +239,10 @@ public final class LogServer {
         } else if (frame instanceof Frame.Raft raft) {
             onRaft(raft);
         } else if (frame instanceof Frame.Fetch fetch) {
-            store.voter().flatMap(voter -> voter.lend(fetch.table())).ifPresent(base -> send(base, fetch));
+            store.voter().flatMap(voter -> voter.lend(fetch.table())).ifPresent(base -> upload.send(base, fetch));
         } else if (frame instanceof Frame.ServerBlock block) {
             download.receive(block.source(), block.block());
         }
-    }
-
-    private void send(TableDisk.Base base, Frame.Fetch fetch) {
-        fetchedMillis = loop.millis();
-        if (!lending) {
-            lending = true;
-            loop.schedule(this::endLoans, LOAN_MILLIS);
-        }
-        tableDisk.worker().execute(() -> {
-            try {
-                TableDisk.Block block = tableDisk.lend(base, fetch);
-                String self = network.self();
-                network.send(
-                        fetch.origin(),
-                        fetch.forServer() ? new Frame.ServerBlock(self, block) : new Frame.ClientBlock(self, block));
-            } catch (IOException e) {
-                LOG.debug("a block of a table cannot be sent", e);
-            }
-        });
-    }
-
-    private void endLoans() {
-        long left = fetchedMillis + LOAN_MILLIS - loop.millis();
-        lending = left > 0;
-        if (lending) {
-            loop.schedule(this::endLoans, left);
-            return;
-        }
-        tableDisk.worker().execute(() -> {
-            try {
-                tableDisk.endLoans();
-            } catch (IOException e) {
-                LOG.warn("the copies of tables for other nodes cannot be deleted: {}", e.getMessage());
-            }
-        });
     }
 
     /** All that this voter has applied; empty if that is nothing, or is known to be wrong. */
@@ -340,7 +303,7 @@ public final class LogServer {
 
     private void keepHouse() {
         Voter voter = store.voter()
-                .filter(own -> own.leader().isPresent() && tables.isPresent() && phase == Peer.Phase.RUNNING)
+                .filter(own -> isLevelWithLeader(own) && tables.isPresent() && phase == Peer.Phase.RUNNING)
                 .orElse(null);
         if (voter != null) {
             Group group = store.group();
@@ -360,6 +323,13 @@ public final class LogServer {
                         loop.schedule(this::keepHouse, RETRY_MILLIS);
                     });
         }
+    }
+
+    /** A voter that is behind would not see its own command, and would have the others compare their tables again and again. */
+    private boolean isLevelWithLeader(Voter voter) {
+        return voter.leader()
+                .filter(leader -> peers.seen(leader.id()).committed() <= store.stored())
+                .isPresent();
     }
 
     private boolean areAllMembers(Group group) {
@@ -383,7 +353,9 @@ public final class LogServer {
         Group group = hello.group();
         if (group != null && from.history().equals(store.history()) && store.isReplacedBy(group, hello.term())) {
             leadersGroup = group;
-            if (!group.has(store.id()) && store.stored() > 0 && phase == Peer.Phase.RUNNING) {
+            boolean goesOn =
+                    phase == Peer.Phase.RUNNING || host.presence().candidacy().equals(Peer.Candidacy.RESIGNS);
+            if (!group.has(store.id()) && store.stored() > 0 && goesOn) {
                 LOG.info("this node is no voter any more, and gives up its log");
                 restart(from.history());
             }
@@ -410,7 +382,7 @@ public final class LogServer {
             store.admit(from.history(), raft.message().sender());
             news = true;
         }
-        deliver(raft, "");
+        deliver(raft, Set.of());
         boolean unknown = !store.group().has(from.id()) && leads();
         if (!forMe
                 || unknown
@@ -426,30 +398,30 @@ public final class LogServer {
     /**
      * A snapshot replaces entries that this node may have acknowledged, so its bases come first.
      *
-     * @param fetched a table that has just arrived. If it still does not fit, only a later snapshot can
+     * @param fetched tables that have just arrived. If one still does not fit, only a later snapshot can
      */
-    private void deliver(Frame.Raft raft, String fetched) {
+    private void deliver(Frame.Raft raft, Set<String> fetched) {
         Voter voter = store.voter().orElse(null);
         if (voter == null
                 || !raft.you().id().equals(store.id())
                 || !raft.from().history().equals(store.history())) {
             return;
         }
-        Optional<String> lacking = voter.lacking(raft.message());
+        List<String> lacking = voter.lacking(raft.message());
         if (lacking.isEmpty()) {
             voter.receive(raft.message(), raft.from().stored());
-        } else if (!lacking.get().equals(fetched)) {
+        } else if (lacking.stream().noneMatch(fetched::contains)) {
             deferred = raft;
-            download.start(raft.from().address(), lacking.get());
+            download.start(raft.from().address(), lacking);
         }
     }
 
     /** The leader repeats its snapshot too, but only after a second. */
-    private void onFetched(String table) {
+    private void onFetched(Set<String> fetched) {
         Frame.Raft raft = deferred;
         deferred = null;
         if (raft != null) {
-            deliver(raft, table);
+            deliver(raft, fetched);
         }
     }
 
@@ -508,9 +480,9 @@ public final class LogServer {
     public boolean serveNearby(Frame.ToServer frame) {
         Tables applied = tables.orElse(null);
         if (applied != null
+                && isNearby(frame)
                 && frame instanceof Frame.Request request
                 && request.call() instanceof Frame.Select select
-                && select.atLeast() > 0
                 && applied.index() >= select.atLeast()) {
             try {
                 network.send(request.origin(), LogState.select(applied, select));

@@ -1,7 +1,6 @@
 package io.weir.node.log;
 
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ final class TableCopy {
         this.disk = disk;
         this.host = host;
         merger = new TableMerger(disk, loop);
-        download = new Download(disk, loop, network, false, table -> onFetched.run());
+        download = new Download(disk, loop, network, false, fetched -> onFetched.run());
         tables = new Tables(History.NONE, disk, null);
     }
 
@@ -87,7 +86,7 @@ final class TableCopy {
 
     private boolean restore(Frame.Whole whole, Position to, @Nullable Tables voters) {
         Tables.Saved saved = whole.tables();
-        Optional<String> lacking = Tables.lacking(disk, saved, to);
+        List<String> lacking = Tables.lacking(disk, saved, to);
         if (lacking.isEmpty()) {
             use(new Tables(to.history(), disk, null).restore(saved, to.index()), Owner.COPY);
             merger.merge(tables, to.index());
@@ -99,7 +98,7 @@ final class TableCopy {
         }
         // A voter fetches the bases itself.
         if (!host.isCore()) {
-            download.start(whole.source(), lacking.get());
+            download.start(whole.source(), lacking);
         }
         return false;
     }

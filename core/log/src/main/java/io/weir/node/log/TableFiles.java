@@ -252,7 +252,7 @@ public final class TableFiles implements TableDisk {
 
     @Override
     public void receive(Block block) throws IOException {
-        Path arriving = folder.resolve(UNFINISHED + "arriving");
+        Path arriving = folder.resolve(UNFINISHED + "arriving-" + block.table());
         if (block.offset() == 0) {
             PrivateFiles.createFolder(folder);
             PrivateFiles.replace(arriving);

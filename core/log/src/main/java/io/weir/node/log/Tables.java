@@ -64,12 +64,12 @@ public final class Tables {
         return none;
     }
 
-    /** The first table of the snapshot at that position for which the disk has no base. */
-    static Optional<String> lacking(TableDisk disk, Saved saved, Position at) {
+    /** The tables of the snapshot at that position for which the disk has no base. */
+    static List<String> lacking(TableDisk disk, Saved saved, Position at) {
         return saved.bases().keySet().stream()
                 .filter(name -> find(disk, name, saved, at).isEmpty())
                 .sorted()
-                .findFirst();
+                .toList();
     }
 
     private static Optional<TableDisk.Base> find(TableDisk disk, String name, Saved saved, Position at) {

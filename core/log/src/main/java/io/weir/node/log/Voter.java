@@ -192,11 +192,12 @@ final class Voter {
         guards.deliver(RaftWire.model(message), sendersLast);
     }
 
-    /** The table whose base must be fetched before this message can be received. */
-    Optional<String> lacking(RaftWire.Message message) {
+    /** The tables whose bases must be fetched before this message can be received. */
+    List<String> lacking(RaftWire.Message message) {
         return Optional.ofNullable(message.load().chunk())
                 .filter(chunk -> chunk.index() > applied)
-                .flatMap(file::lacking);
+                .map(file::lacking)
+                .orElse(List.of());
     }
 
     /** The base of a table, for another node. It stays as it is for a moment. */

@@ -19,7 +19,7 @@ final class MemoryTables implements TableDisk {
 
     private final MemoryDisk disk;
     private final List<Stored> bases = new ArrayList<>();
-    private final ByteArrayOutputStream arriving = new ByteArrayOutputStream();
+    private final Map<String, ByteArrayOutputStream> arrivals = new HashMap<>();
     int memoryBytes = 1_500;
     int received;
     private Runnable onDamage = () -> {};
@@ -186,6 +186,7 @@ final class MemoryTables implements TableDisk {
 
     @Override
     public void receive(Block block) throws IOException {
+        ByteArrayOutputStream arriving = arrivals.computeIfAbsent(block.table(), table -> new ByteArrayOutputStream());
         if (block.offset() == 0) {
             arriving.reset();
         }
