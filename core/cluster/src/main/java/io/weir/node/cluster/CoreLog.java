@@ -89,7 +89,7 @@ public final class CoreLog implements Extension {
         ClusterLog log = ClusterLog.get(system);
         FileDisk disk = new FileDisk(dataDir, ClusterLog.tableMemory(system));
         tables = Optional.of(disk.tables());
-        if (!Members.configuredRegion(Members.of(system).self()).isEmpty()) {
+        if (Members.of(system).hasOwnRegion()) {
             regions = Optional.of(new VoterRegions(system));
             log.whenCaughtUp().thenRun(() -> tell(LogServer::changed));
         }
@@ -257,10 +257,12 @@ public final class CoreLog implements Extension {
                 .orElse("");
     }
 
-    /** Sets whether and in whose place this node asks to become a voter. By default it does. */
-    public void setCandidacy(Peer.Candidacy next) {
-        candidacy = next;
-        tell(LogServer::changed);
+    /** Sets whether and in whose place this node asks to become a voter. By default it does. A resignation is final. */
+    public synchronized void setCandidacy(Peer.Candidacy next) {
+        if (!candidacy.equals(Peer.Candidacy.RESIGNS)) {
+            candidacy = next;
+            tell(LogServer::changed);
+        }
     }
 
     public Peer.Candidacy candidacy() {

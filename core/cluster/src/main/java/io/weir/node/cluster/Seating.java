@@ -36,6 +36,7 @@ public final class Seating {
     private final long replaceNanos;
     private final Map<String, Long> awaySince = new HashMap<>();
     private final Map<String, Long> edgeSince = new HashMap<>();
+    private final Map<String, Long> regionSince = new HashMap<>();
     private final Map<String, Long> declinedAt = new HashMap<>();
     private final Map<String, Granted> granted = new HashMap<>();
 
@@ -59,6 +60,7 @@ public final class Seating {
     public void forget() {
         awaySince.clear();
         edgeSince.clear();
+        regionSince.clear();
     }
 
     /**
@@ -102,12 +104,22 @@ public final class Seating {
         granted.entrySet().removeIf(one -> isOver(one.getKey(), one.getValue(), now));
     }
 
-    /** @param byName of all voters, members and applicants; empty unless regions are in effect */
-    public void locate(Map<String, String> byName) {
+    /**
+     * Call after each {@link #observe}.
+     *
+     * @param byName of all voters, members and applicants; empty unless regions are in effect
+     */
+    public void locate(Map<String, String> byName, long now) {
         Map<String, String> next = new HashMap<>(byName.isEmpty() ? Map.of() : regions);
         next.keySet().retainAll(granted.keySet());
         next.putAll(byName);
         regions = next;
+        Set<String> present = byName.keySet().stream()
+                .filter(name -> voters.get(name) != State.AWAY)
+                .map(name -> next.getOrDefault(name, ""))
+                .collect(Collectors.toSet());
+        regionSince.keySet().retainAll(present);
+        present.forEach(region -> regionSince.putIfAbsent(region, now));
     }
 
     private static Map<String, String> zonesOf(Stream<Node> nodes) {
@@ -154,9 +166,15 @@ public final class Seating {
     }
 
     private State stateOf(String voter, long now) {
-        return now - awaySince.getOrDefault(voter, now) >= replaceNanos
+        return now - awaySince.getOrDefault(voter, now) >= replaceNanos && !mayBeReturning(voter, now)
                 ? State.GONE
                 : voters.getOrDefault(voter, State.AWAY);
+    }
+
+    /** After a cut, edge nodes are back sooner than their region's voter, which has to join again. */
+    private boolean mayBeReturning(String voter, long now) {
+        String region = regions.getOrDefault(voter, "");
+        return !region.isEmpty() && now - regionSince.getOrDefault(region, now) < JOIN_NANOS;
     }
 
     private String zoneOf(String name) {

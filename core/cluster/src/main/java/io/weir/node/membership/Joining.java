@@ -211,6 +211,14 @@ final class Joining {
                 CutOffNodes.get(system).replaced(log.candidacy().succeeds());
                 AbsentNodes.get(system).replaced(log.candidacy().succeeds());
             }
+            // If the predecessor votes again some day, it has another seat.
+            Peer.Candidacy own = log.candidacy();
+            if (status.votes()
+                    && own.stands()
+                    && !own.succeeds().isEmpty()
+                    && status.voters().stream().noneMatch(voter -> voter.name().equals(own.succeeds()))) {
+                log.setCandidacy(Peer.Candidacy.ANY_SEAT);
+            }
         });
     }
 

@@ -101,7 +101,7 @@ final class Promotion {
         LOG.info("this node becomes a core node{}", voter.isEmpty() ? "" : ", in place of " + voter);
         succeeds = voter;
         enter(Step.JOINING);
-        CoreLog.get(system).setCandidacy(Peer.Candidacy.NONE);
+        CoreLog.get(system).setCandidacy(new Peer.Candidacy(false, voter));
         try {
             CoreRole.take(system);
         } catch (RuntimeException e) {

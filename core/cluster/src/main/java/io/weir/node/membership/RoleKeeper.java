@@ -191,21 +191,40 @@ final class RoleKeeper {
                 .toList();
     }
 
+    /** With a voter too many, the loss of its region could end the majority. */
     private void resignIfSurplus(Members members, CorePlan plan) {
-        boolean surplus = !stopping
-                && members.hasRegions()
-                && plan.surplus(name -> members.cores().stream()
-                                .anyMatch(core -> Members.name(core).equals(name) && core.hasRole(Members.AUTO_ROLE)))
-                        .equals(Optional.of(Members.name(members.self())));
+        if (stopping || !members.hasRegions() || !members.self().hasRole(Members.AUTO_ROLE)) {
+            surplusSince = OptionalLong.empty();
+            return;
+        }
+        boolean surplus = plan.surplus(name -> members.cores().stream()
+                        .anyMatch(core -> Members.name(core).equals(name) && core.hasRole(Members.AUTO_ROLE)))
+                .equals(Optional.of(Members.name(members.self())));
         long now = System.nanoTime();
         surplusSince = surplus ? OptionalLong.of(surplusSince.orElse(now)) : OptionalLong.empty();
-        if (surplus && now - surplusSince.getAsLong() > SURPLUS_NANOS) {
+        if (surplus && now - surplusSince.getAsLong() > SURPLUS_NANOS
+                || status().filter(log -> isNeedlessSuccessor(log, plan)).isPresent()) {
             stopping = true;
             CoreLog.get(system).setCandidacy(Peer.Candidacy.RESIGNS);
             resign.run();
         } else if (surplus) {
             timer.wake();
         }
+    }
+
+    /** Whether the voter that this node was to replace has returned in time to keep its seat. */
+    static boolean isNeedlessSuccessor(LogStatus log, CorePlan plan) {
+        String predecessor = log.self().presence().candidacy().succeeds();
+        if (log.votes()) {
+            return log.voters().stream().anyMatch(voter -> voter.name().equals(predecessor))
+                    && plan.surplus(log.self().name()::equals).isPresent();
+        }
+        return log.alive().stream()
+                .anyMatch(peer -> peer.name().equals(predecessor)
+                        && peer.stored() > 0
+                        && peer.role() != Peer.Role.APART
+                        && peer.phase() == Peer.Phase.RUNNING
+                        && peer.presence().majority());
     }
 
     private void relieve() {
@@ -290,7 +309,7 @@ final class RoleKeeper {
                 System.nanoTime());
         boolean located =
                 !CoreLog.get(system).regionOf(Members.name(members.self())).isEmpty();
-        seating.locate(located ? regions(members) : Map.of());
+        seating.locate(located ? regions(members) : Map.of(), System.nanoTime());
         return seating.plan(asking, System.nanoTime());
     }
 

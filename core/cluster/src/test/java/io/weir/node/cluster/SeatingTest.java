@@ -10,6 +10,7 @@ import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,9 +53,28 @@ class SeatingTest {
         assertThat(successorsOfALostVoter(List.of("a", "b", "c"))).isEmpty();
     }
 
-    /** The voters that get a successor, two minutes after {@code c} has last been heard. */
-    private static List<String> successorsOfALostVoter(List<String> members) {
+    @Test
+    void theVoterOfARegionThatReturnsHasTimeToJoin() {
         Seating three = new Seating(3, Duration.ofMinutes(1));
+        List<Seating.Node> cores = List.of(new Seating.Node("a", "", 2), new Seating.Node("b", "", 2));
+        for (int second : List.of(0, 600, 606, 644, 645)) {
+            three.observe(
+                    Optional.of(withoutC()),
+                    cores,
+                    second < 600 ? List.of() : List.of(new Seating.Node("x", "", 3)),
+                    nanos(second));
+            three.locate(
+                    second < 600
+                            ? Map.of("a", "eu", "b", "us", "c", "ap")
+                            : Map.of("a", "eu", "b", "us", "c", "ap", "x", "ap"),
+                    nanos(second));
+            assertThat(three.appoint(List.of(), nanos(second)))
+                    .as("after %d s", second)
+                    .hasSize(second < 645 ? 0 : 1);
+        }
+    }
+
+    private static LogStatus withoutC() {
         Peer self = new Peer(
                 "address",
                 "id",
@@ -68,10 +88,15 @@ class SeatingTest {
         List<LogStatus.Voting> voters = Stream.of("a", "b", "c")
                 .map(name -> new LogStatus.Voting(name, 1, !name.equals("c")))
                 .toList();
-        LogStatus log = new LogStatus(self, voters, List.of(), Set.of(), "");
+        return new LogStatus(self, voters, List.of(), Set.of(), "");
+    }
+
+    /** The voters that get a successor, two minutes after {@code c} has last been heard. */
+    private static List<String> successorsOfALostVoter(List<String> members) {
+        Seating three = new Seating(3, Duration.ofMinutes(1));
         for (int second : List.of(0, 120)) {
             three.observe(
-                    Optional.of(log),
+                    Optional.of(withoutC()),
                     members.stream().map(name -> new Seating.Node(name, "", 2)).toList(),
                     List.of(new Seating.Node("x", "", 3)),
                     nanos(second));

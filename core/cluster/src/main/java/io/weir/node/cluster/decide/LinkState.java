@@ -166,7 +166,8 @@ public final class LinkState {
             effects.isolated();
         }
         if (needsHome(now) || homeCutOff) {
-            if (searches < (joined ? EAGER_SEARCHES : FIRST_EAGER_SEARCHES) || searches % 5 == 0) {
+            // The nodes of a region must return together, or each part would have the regional limits for itself.
+            if (homeCutOff || searches < (joined ? EAGER_SEARCHES : FIRST_EAGER_SEARCHES) || searches % 5 == 0) {
                 effects.search();
             }
             searches++;
