@@ -43,16 +43,25 @@ final class TableBackup {
         if (PolicyTables.isTable(page.table())
                 || BackupRules.of(page.table(), BackupRules.Handling.ADDED).isPresent()
                 || page.table().equals(AuditRows.TABLE)) {
-            List<Command> commands = dryRun ? List.of() : additions(page.table(), Row.unpack(page.packed()));
-            return CompletableFuture.allOf(commands.stream()
-                            .map(command -> propose(command).toCompletableFuture())
-                            .toArray(CompletableFuture<?>[]::new))
+            return (dryRun ? CompletableFuture.completedFuture(null) : add(page.table(), Row.unpack(page.packed())))
                     .thenApply(done -> RestoreReport.Rows.NONE);
         }
         return replace(page, page.from(), dryRun, RestoreReport.Rows.NONE);
     }
 
-    private static List<Command> additions(String table, List<Row> rows) {
+    private CompletionStage<?> add(String table, List<Row> rows) {
+        List<byte[]> compared = PolicyTables.compared(table, rows);
+        CompletionStage<List<Row>> present = compared.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : log.get(table, compared).thenApply(LogClient.Selection::rows);
+        return present.thenComposeAsync(
+                live -> CompletableFuture.allOf(additions(table, rows, live).stream()
+                        .map(command -> propose(command).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)),
+                blocking);
+    }
+
+    private static List<Command> additions(String table, List<Row> rows, List<Row> live) {
         Optional<BackupRules> ofModule = BackupRules.of(table, BackupRules.Handling.ADDED);
         if (ofModule.isPresent()) {
             return ofModule.get().restore(table, rows, System.currentTimeMillis()).stream()
@@ -60,7 +69,7 @@ final class TableBackup {
         }
         return table.equals(AuditRows.TABLE)
                 ? AuditRows.restore(rows)
-                : PolicyTables.restore(table, rows, System.currentTimeMillis());
+                : PolicyTables.restore(table, rows, live, System.currentTimeMillis());
     }
 
     private CompletionStage<RestoreReport.Rows> replace(

@@ -87,6 +87,9 @@ class PolicyBackupTest {
             Claim again = (Claim) result(records.claim("o", "saved-0", KEY));
             result(state.put("changed", "new", end));
             result(state.claim("later", end));
+            // What a node holds during the restore counts on top of the backup.
+            ClusterState.Reservation running =
+                    result(state.reserve("sum", 1, 10, end)).orElseThrow();
             result(log.writeRows(put(spend, Row.counts(2, 3)), ClusterLog.TIMEOUT));
             pages.forEach(page -> result(backup.restore(page, true)));
             assertThat(result(records.get("o", "saved-1"))).isEmpty();
@@ -106,6 +109,8 @@ class PolicyBackupTest {
             assertThat(result(state.get("saved"))).contains("old");
             assertThat(result(state.get("changed"))).contains("new");
             assertThat(result(state.claim("later", end))).isFalse();
+            assertThat(result(state.reserve("sum", 3, 10, end))).isEmpty();
+            result(running.settle(0));
             assertThat(result(state.reserve("sum", 4, 10, end))).isEmpty();
             assertThat(result(state.reserve("sum", 3, 10, end))).isPresent();
             assertThat(result(log.get(spend, List.of(KEY))).rows().get(0).value())

@@ -159,18 +159,29 @@ final class ClusterSums {
         return row.key().length == KEY_BYTES;
     }
 
-    /** The rows of a backup, where only what was settled counts as taken. Backups of release 0.4.0 have the reservations too. */
-    static List<Row> restored(List<Row> saved) {
-        List<Row> rows = new ArrayList<>();
-        for (Row row : saved) {
-            if (row.key().length == KEY_BYTES + 1 && row.key()[KEY_BYTES] == 's') {
-                rows.add(new Row(Arrays.copyOf(row.key(), KEY_BYTES), row.value()));
-            }
-            if (!isTaken(row)) {
-                rows.add(row);
+    static boolean isSettled(Row row) {
+        return row.key().length == KEY_BYTES + 1 && row.key()[KEY_BYTES] == 's';
+    }
+
+    /**
+     * Raises what is settled to the rows of a backup, and what is taken by as much, so that the credit which nodes hold still counts.
+     * Backups of release 0.4.0 also have what was taken; that is left out.
+     *
+     * @param live the cluster's row for each of those that {@link #isSettled}
+     */
+    static Command restore(String table, List<Row> saved, List<Row> live) {
+        List<Row> settled = saved.stream().filter(ClusterSums::isSettled).toList();
+        List<Row> taken = new ArrayList<>();
+        for (int i = 0; i < settled.size(); i++) {
+            long missing =
+                    Row.count(settled.get(i).value()) - Row.count(live.get(i).value());
+            if (missing > 0) {
+                taken.add(new Row(Arrays.copyOf(settled.get(i).key(), KEY_BYTES), Row.counts(missing)));
             }
         }
-        return rows;
+        return Command.of(
+                Rows.add(table, taken, 1, 1),
+                Rows.add(table, saved.stream().filter(row -> !isTaken(row)).toList(), 0, 1));
     }
 
     private final class Steps implements LedgerDriver.Ledger {

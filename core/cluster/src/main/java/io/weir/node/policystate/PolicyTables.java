@@ -23,8 +23,19 @@ public final class PolicyTables {
         return !table.equals(BoundedRecords.TABLE) || BoundedRecords.isExported(row);
     }
 
-    /** Commands that are independent of each other. The condition of one fails if the cluster has its key. */
-    public static List<Command> restore(String table, List<Row> rows, long nowMillis) {
+    /** The keys whose present rows {@link #restore} needs. */
+    public static List<byte[]> compared(String table, List<Row> rows) {
+        return isOfSums(table)
+                ? rows.stream().filter(ClusterSums::isSettled).map(Row::key).toList()
+                : List.of();
+    }
+
+    /**
+     * Commands that are independent of each other. The condition of one fails if the cluster has its key.
+     *
+     * @param live the rows for the keys of {@link #compared}
+     */
+    public static List<Command> restore(String table, List<Row> rows, List<Row> live, long nowMillis) {
         if (table.equals(BoundedRecords.TABLE)) {
             return rows.stream()
                     .filter(row -> BoundedRecords.endMillis(row) > nowMillis)
@@ -39,7 +50,9 @@ public final class PolicyTables {
                     .toList();
         }
         return List.of(
-                Command.of(Rows.add(table, isOfSums(table) ? ClusterSums.restored(rows) : rows, 0, MAX_COLUMNS)));
+                isOfSums(table)
+                        ? ClusterSums.restore(table, rows, live)
+                        : Command.of(Rows.add(table, rows, 0, MAX_COLUMNS)));
     }
 
     /** The rows of a page that belong in a backup. A reservation does not: only the node that holds it can give it back. */
