@@ -91,7 +91,7 @@ final class Findings {
                 boolean votes =
                         cluster.voters().stream().anyMatch(voter -> voter.name().equals(name));
                 String text = votes
-                        ? "lost: it stopped replying, and " + stillVotes(name)
+                        ? "lost: it stopped replying, and " + stillVotes(cluster, name)
                         : "lost: it stopped replying and was removed";
                 found.add(new Finding(Finding.WARNING, "node", name, text, since.toString(), ""));
             }
@@ -102,7 +102,7 @@ final class Findings {
                 found.add(ofNode(Finding.WARNING, name, voter.problem()));
             } else if (!voter.present()
                     && found.stream().noneMatch(other -> other.name().equals(name))) {
-                found.add(ofNode(Finding.WARNING, name, "away: it " + stillVotes(name)));
+                found.add(ofNode(Finding.WARNING, name, "away: it " + stillVotes(cluster, name)));
             }
         }
         // The loss of a zone is no worse than that of its region, and zones of two regions may have one name.
@@ -146,8 +146,11 @@ final class Findings {
                 .filter(spare -> spare >= 0 && !cluster.isolated());
     }
 
-    private static String stillVotes(String name) {
-        return "still counts as a voter until it is replaced. Start it, or run weir delete node " + name;
+    /** An isolated node cannot tell whether the others run, and cannot delete one. */
+    private static String stillVotes(ClusterReport cluster, String name) {
+        return cluster.isolated()
+                ? "still counts as a voter. Check that it runs, and that this node can reach it"
+                : "still counts as a voter until it is replaced. Start it, or run weir delete node " + name;
     }
 
     /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */

@@ -283,6 +283,11 @@ class StatusResourceTest {
                         "d cannot write the log",
                         "h away");
         assertThat(Findings.ofCluster(cluster, Map.of("f", NOW)))
+                .as("an isolated node does not advise to delete the others")
+                .noneMatch(finding -> finding.text().contains("weir delete node"));
+        ClusterReport connected = new ClusterReport(
+                "", false, true, true, cluster.members(), List.of(), List.of(), cluster.voters(), List.of());
+        assertThat(Findings.ofCluster(connected, Map.of("f", NOW)))
                 .anyMatch(finding -> finding.text().endsWith("weir delete node f"));
     }
 }

@@ -161,7 +161,9 @@ public final class ClusterQuotas {
                 kept.stream()
                         .map(policy -> {
                             QuotaAccount account = limiterOf(policy).begin().account;
-                            double left = Math.max(0, account.credit() - used.getOrDefault(account, 0L));
+                            double left = ledger.lacksCounts()
+                                    ? 0
+                                    : Math.max(0, account.credit() - used.getOrDefault(account, 0L));
                             return new HeldCredit.Part(
                                     QuotaRows.KIND,
                                     policy.name(),
@@ -218,7 +220,7 @@ public final class ClusterQuotas {
 
     private CompletionStage<QuotaGrants> grants() {
         return carryOver()
-                .thenCompose(done -> log.read(QuotaRows.GRANTS, ClusterLog.TIMEOUT))
+                .thenCompose(done -> log.read(QuotaRows.GRANTS, log.withElection(ClusterLog.TIMEOUT)))
                 .thenApply(QuotaGrants::decode);
     }
 

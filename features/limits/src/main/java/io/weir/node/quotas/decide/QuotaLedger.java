@@ -245,6 +245,11 @@ public final class QuotaLedger {
         }
     }
 
+    /** Whether an edge node finds no copy of the counts, without which its credit is of no use. */
+    public boolean lacksCounts() {
+        return lookupFailures >= MAX_FAILURES;
+    }
+
     /** For each account, the most that one key has used of the credit. */
     public Map<QuotaAccount, Long> mostUsed() {
         Map<QuotaAccount, Long> most = new HashMap<>();
@@ -352,7 +357,7 @@ public final class QuotaLedger {
 
     /** A request that lacks only its count needs no majority. */
     private boolean isHopeless(Waiter waiter, long nowNanos) {
-        return isStuck(nowNanos) && (!needsLookup(waiter) || lookupFailures >= MAX_FAILURES);
+        return isStuck(nowNanos) && (!needsLookup(waiter) || lacksCounts());
     }
 
     public boolean isStuck(long nowNanos) {
