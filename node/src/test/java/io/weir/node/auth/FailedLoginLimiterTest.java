@@ -37,11 +37,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("cluster")
 final class FailedLoginLimiterTest {
@@ -155,6 +158,45 @@ final class FailedLoginLimiterTest {
         assertThat(basic(filter, "alice", "secret")).isEqualTo(200);
     }
 
+    @ParameterizedTest
+    @CsvSource({"ADMITTED, 401", "DENIED, 429"})
+    void repeatsOfAKeyShareTheChargeThatIsUnderWay(Limiter.Admission decision, int status) {
+        List<Limiter.Waiter> waiters = new ArrayList<>();
+        AuthenticateFilter waiting = filter(Optional.of(TERMS), policy -> new Limiter() {
+            @Override
+            public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
+                return Admission.WAIT;
+            }
+
+            @Override
+            public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
+                waiters.add(waiter);
+            }
+        });
+        List<TestExchange> all =
+                Stream.generate(() -> exchange("X-Api-Key: dead")).limit(5).toList();
+        all.forEach(waiting::onRequest);
+
+        assertThat(waiters).hasSize(1);
+        waiters.get(0).decided(decision, new Limiter.LimitStatus());
+        for (TestExchange one : all) {
+            Await.until(() -> "a response", () -> one.resumed() != null);
+            assertThat(Objects.requireNonNull(one.denied()).status()).isEqualTo(status);
+        }
+    }
+
+    @Test
+    void aDeadKeyDoesNotCountAgainAfterTheNodeHasRejoined() {
+        CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE);
+        AuthenticateFilter before = filterOn(Optional.of(TERMS), ports);
+        AuthenticateFilter after = filterOn(Optional.of(TERMS), ports.with(Limiters.class, FakePorts.NOTHING_LEFT));
+
+        assertThat(key(before, "dead")).isEqualTo(401);
+        assertThat(key(after, "dead")).isEqualTo(401);
+        assertThat(key(after, "acme-key")).isEqualTo(200);
+        assertThat(key(after, "guess")).isEqualTo(429);
+    }
+
     @Test
     void goodCredentialsAreCountedNowhere() {
         Buckets buckets = new Buckets();
@@ -226,7 +268,10 @@ final class FailedLoginLimiterTest {
     }
 
     private static AuthenticateFilter filter(Optional<FailedLoginLimit> guessing, Limiters limiters) {
-        CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.NONE);
+        return filterOn(guessing, FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.NONE));
+    }
+
+    private static AuthenticateFilter filterOn(Optional<FailedLoginLimit> guessing, CompilerPorts ports) {
         Requirement either = Requirement.anyOf(
                 new Credential.ApiKey(Credential.Place.HEADER, "X-Api-Key", Optional.empty()),
                 new Credential.Basic("weir", Optional.empty()));

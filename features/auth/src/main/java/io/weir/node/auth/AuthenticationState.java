@@ -23,6 +23,7 @@ public final class AuthenticationState {
     private final PasswordChecks passwords;
     private final BoundedWork signatures;
     private final Limiters limiters;
+    private final FailedLoginLimiter.Memory counted;
     private final Revocations revocations;
     private final StoredConsumers stored;
 
@@ -39,6 +40,7 @@ public final class AuthenticationState {
         passwords = new PasswordChecks(ports.workers());
         signatures = new BoundedWork(ports.workers(), SignatureProvider.MAX_THREADS, MAX_WAITING);
         limiters = ports.limiters();
+        counted = ports.services().get(FailedLoginLimiter.Memory.class);
     }
 
     /** Indexes the consumers of a revision. Only those that differ from the previous call are compiled. */
@@ -67,8 +69,8 @@ public final class AuthenticationState {
     }
 
     FailedLoginLimiter guesses(Optional<FailedLoginLimit> limit, String scope) {
-        return limit.map(terms ->
-                        guesses.get(Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters)))
+        return limit.map(terms -> guesses.get(
+                        Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters, counted)))
                 .orElse(FailedLoginLimiter.NOT_COUNTED);
     }
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -33,7 +34,7 @@ final class FailedLoginLimiter {
     static final long WAIT = -1;
 
     /** For policies without a failure limit. */
-    static final FailedLoginLimiter NOT_COUNTED = new FailedLoginLimiter(new Limiter[0]);
+    static final FailedLoginLimiter NOT_COUNTED = new FailedLoginLimiter(new Limiter[0], new Counted());
 
     private static final Problem TOO_MANY =
             Problem.of(429, "too-many-failures", "Too many failed authentication attempts");
@@ -46,19 +47,32 @@ final class FailedLoginLimiter {
 
     private final Limiter[] limiters;
     private final Map<FailureKey, Long> untilNanos = new ConcurrentHashMap<>();
-    private final FailureKeys prints = new FailureKeys();
+    private final Counted counted;
+
+    /** By credential, the charges that wait for the owner of a limit. They complete with the block time. */
+    private final Map<FailureKey, CompletableFuture<Long>> pending = new ConcurrentHashMap<>();
 
     /** Recently counted credentials. A client that repeats an obsolete key is not guessing. */
-    private final Cache<FailureKey, Boolean> seen = Caffeine.newBuilder()
-            .maximumSize(MAX_SEEN)
-            .expireAfterWrite(Duration.ofMinutes(10))
-            .build();
+    private static final class Counted {
+        private final FailureKeys prints = new FailureKeys();
+        private final Cache<FailureKey, Boolean> seen = Caffeine.newBuilder()
+                .maximumSize(MAX_SEEN)
+                .expireAfterWrite(Duration.ofMinutes(10))
+                .build();
+    }
 
-    private FailedLoginLimiter(Limiter[] limiters) {
+    /** What the limiters of a process have counted, so that nothing counts again after the node has rejoined. */
+    static final class Memory {
+        private final Cache<Map.Entry<FailedLoginLimit, String>, Counted> byLimit =
+                Caffeine.newBuilder().weakValues().build();
+    }
+
+    private FailedLoginLimiter(Limiter[] limiters, Counted counted) {
+        this.counted = counted;
         this.limiters = limiters;
     }
 
-    static FailedLoginLimiter of(FailedLoginLimit terms, String scope, Limiters limiters) {
+    static FailedLoginLimiter of(FailedLoginLimit terms, String scope, Limiters limiters, Memory memory) {
         double rate = terms.failures() / (terms.per().toMillis() / 1e3);
         Limiter[] made = new Limiter[COUNTED.length];
         for (int i = 0; i < made.length; i++) {
@@ -71,7 +85,7 @@ final class FailedLoginLimiter {
                     (long) terms.failures() * times,
                     Policy.WhenOwnerLost.SHARE));
         }
-        return new FailedLoginLimiter(made);
+        return new FailedLoginLimiter(made, memory.byLimit.get(Map.entry(terms, scope), any -> new Counted()));
     }
 
     /** Receives the result of an asynchronous charge. */
@@ -86,7 +100,7 @@ final class FailedLoginLimiter {
             return false;
         }
         long longest = 0;
-        for (FailureKey key : prints.keys(exchange.head().clientAddress(), name)) {
+        for (FailureKey key : counted.prints.keys(exchange.head().clientAddress(), name)) {
             longest = Math.max(longest, pause(key));
         }
         if (longest > 0) {
@@ -127,11 +141,33 @@ final class FailedLoginLimiter {
             return 0;
         }
         byte[] address = exchange.head().clientAddress();
-        FailureKey print = prints.of(address, guess, buffer);
-        if (seen.getIfPresent(print) != null) {
+        FailureKey print = counted.prints.of(address, guess, buffer);
+        if (counted.seen.getIfPresent(print) != null) {
             return 0;
         }
-        return new Charge(exchange, prints.keys(address, guess.name()), print, taker).run();
+        CompletableFuture<Long> own = new CompletableFuture<>();
+        CompletableFuture<Long> earlier = pending.putIfAbsent(print, own);
+        if (earlier != null) {
+            earlier.thenAcceptAsync(taker::charged, exchange.loop());
+            return WAIT;
+        }
+        own.thenRun(() -> pending.remove(print));
+        ChargeCallback shared = later -> {
+            own.complete(later);
+            taker.charged(later);
+        };
+        long pause = MIN_NANOS;
+        try {
+            // Another loop may have finished its charge in between.
+            pause = counted.seen.getIfPresent(print) != null
+                    ? 0
+                    : new Charge(exchange, counted.prints.keys(address, guess.name()), print, shared).run();
+        } finally {
+            if (pause != WAIT) {
+                own.complete(pause);
+            }
+        }
+        return pause;
     }
 
     /** Charges the limits from the widest to the narrowest, which bounds the state that one address can create. */
@@ -164,7 +200,7 @@ final class FailedLoginLimiter {
                 }
                 next++;
             }
-            seen.put(print, true);
+            counted.seen.put(print, true);
             return 0;
         }
 

@@ -40,6 +40,7 @@ public final class AuthFakes implements FakeServices, FakeNode.Feature {
                                 Runnable::run,
                                 NO_ENDS))
                 .with(ReplayDetector.class, new LocalReplays())
+                .with(FailedLoginLimiter.Memory.class, new FailedLoginLimiter.Memory())
                 .with(StoredConsumers.class, StoredConsumers.NONE);
     }
 
