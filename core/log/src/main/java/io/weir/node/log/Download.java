@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the bases of tables from a voter, block by block. Most are small, and would mainly wait for round trips, so several are under way
- * at once. Its caller asks again for as long as it lacks one. Confined to one loop.
+ * Fetches the bases of tables from a voter, block by block. Most fit in one block, and would mainly wait for round trips, so it asks for
+ * several at once. Only one with more blocks is under way at a time. Its caller asks again for as long as it lacks one. Confined to one loop.
  */
 final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
     private static final long SILENCE_MILLIS = 3_000;
 
-    /** Each has one block under way, which the other messages of that voter queue behind. */
+    /** The other messages of that voter queue behind their first blocks. */
     private static final int MAX_TABLES = 4;
 
     private final TableDisk disk;
@@ -35,6 +35,7 @@ final class Download {
     private static final class Transfer {
         Position position = Position.NONE;
         long offset;
+        boolean large;
         boolean writing;
     }
 
@@ -52,16 +53,14 @@ final class Download {
                 || !transfers.isEmpty() && loop.millis() - activeMillis < SILENCE_MILLIS;
     }
 
-    /** Takes up those that were interrupted, if the source is the same. */
+    /** Goes on only with those that were interrupted, if there are any and the source is the same. */
     void start(String from, List<String> tables) {
         if (!isUnderWay()) {
             transfers.keySet().retainAll(from.equals(source) ? tables : List.of());
             source = from;
             fetched.clear();
-            for (String table : tables) {
-                if (transfers.size() < MAX_TABLES) {
-                    transfers.putIfAbsent(table, new Transfer());
-                }
+            if (transfers.isEmpty()) {
+                tables.stream().limit(MAX_TABLES).forEach(table -> transfers.put(table, new Transfer()));
             }
             transfers.forEach(this::ask);
         }
@@ -90,6 +89,13 @@ final class Download {
             return;
         }
         activeMillis = loop.millis();
+        if (!transfer.large && !block.isWhole()) {
+            if (transfers.values().stream().anyMatch(other -> other.large)) {
+                transfers.remove(block.table());
+                return;
+            }
+            transfer.large = true;
+        }
         transfer.position = block.position();
         transfer.writing = true;
         disk.worker().execute(() -> {

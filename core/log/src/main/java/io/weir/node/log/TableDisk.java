@@ -45,6 +45,10 @@ public interface TableDisk {
     /** @param size of all blocks together, which are different for each position */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Block(String table, Position position, long offset, long size, byte[] bytes) {
+        boolean isWhole() {
+            return offset == 0 && end() >= size;
+        }
+
         long end() {
             return offset + bytes.length;
         }
@@ -93,7 +97,7 @@ public interface TableDisk {
     /** Forgets what {@link #lend} has kept for other nodes. Call on the {@link #worker}. */
     void endLoans() throws IOException;
 
-    /** Takes the blocks of one base in their order. After the last one, it is verified, and is one of the {@link #bases}. */
+    /** Takes the blocks of one base in their order, and whole bases in between. After the last one, it is verified, and is one of the {@link #bases}. */
     void receive(Block block) throws IOException;
 
     /** Deletes the other bases. They can be read until this is called again. */

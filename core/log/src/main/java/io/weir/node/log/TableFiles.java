@@ -252,7 +252,8 @@ public final class TableFiles implements TableDisk {
 
     @Override
     public void receive(Block block) throws IOException {
-        Path arriving = folder.resolve(UNFINISHED + "arriving-" + block.table());
+        // A small table can arrive between the blocks of a large one.
+        Path arriving = folder.resolve(UNFINISHED + (block.isWhole() ? "small" : "arriving"));
         if (block.offset() == 0) {
             PrivateFiles.createFolder(folder);
             PrivateFiles.replace(arriving);

@@ -19,7 +19,7 @@ final class MemoryTables implements TableDisk {
 
     private final MemoryDisk disk;
     private final List<Stored> bases = new ArrayList<>();
-    private final Map<String, ByteArrayOutputStream> arrivals = new HashMap<>();
+    private final ByteArrayOutputStream large = new ByteArrayOutputStream();
     int memoryBytes = 1_500;
     int received;
     private Runnable onDamage = () -> {};
@@ -186,7 +186,7 @@ final class MemoryTables implements TableDisk {
 
     @Override
     public void receive(Block block) throws IOException {
-        ByteArrayOutputStream arriving = arrivals.computeIfAbsent(block.table(), table -> new ByteArrayOutputStream());
+        ByteArrayOutputStream arriving = block.isWhole() ? new ByteArrayOutputStream() : large;
         if (block.offset() == 0) {
             arriving.reset();
         }
