@@ -497,7 +497,7 @@ public final class ClusterQuotas {
 
         @Override
         public long extraWaitNanos() {
-            return RegionLoss.ELECTION_NANOS;
+            return Math.max(RegionLoss.ELECTION_NANOS, RegionLoss.REJOIN_NANOS);
         }
 
         private void reply(QuotaKey key, long result, Executor loop, Waiter waiter) {

@@ -119,6 +119,21 @@ final class QuotaRegionsSimulationTest {
         assertThat(world.total()).isEqualTo(10_000 - 11 * 100);
     }
 
+    @ParameterizedTest
+    @CsvSource({"18, 20, 0", "100, 0, 20"})
+    void anEdgeNodeWaitsForACoreNodeThatJoinsAgain(long awaySeconds, long admitted, long undecided) {
+        World world = new World(1, 10, 1_000_000, 0.03);
+        world.pass(60);
+        world.cut(0);
+        world.pass(10);
+        world.copiesAway = true;
+        world.scheduler.after(awaySeconds * 1_000 * MS, () -> world.copiesAway = false);
+        world.load(node -> node.region == 0 && !node.core, 1, 20, () -> 1 + world.random.nextInt(1_000));
+
+        assertThat(world.total()).isEqualTo(admitted);
+        assertThat(world.undecided).isEqualTo(undecided);
+    }
+
     @Test
     void aNodeThatStartsWhileCutOffRefusesAtOnce() {
         World world = new World(1, 5, 10_000, 0.05);
@@ -195,6 +210,7 @@ final class QuotaRegionsSimulationTest {
         long limit;
         double credit;
         double rejectedShare;
+        boolean copiesAway;
         int isolated = -1;
         long serial;
         long undecided;
@@ -385,7 +401,9 @@ final class QuotaRegionsSimulationTest {
             }
 
             void lookUp(QuotaLedger.Lookup lookup) {
-                if (applied[region] >= lookup.index()) {
+                if (copiesAway) {
+                    after(5_000 * MS, () -> ledger.onLookup(-1, Map.of()));
+                } else if (applied[region] >= lookup.index()) {
                     select(lookup, applied[region]).run();
                 } else {
                     links.call(region, () -> select(lookup, log.index));

@@ -61,6 +61,9 @@ public final class QuotaLedger {
     /** After this many failed steps in a row, requests no longer wait. */
     private static final int MAX_FAILURES = 2;
 
+    /** With regions, the same for lookups, which fail after 5 s. Together they last as long as a request may wait for one. */
+    private static final int MAX_REGIONAL_LOOKUPS = 5;
+
     /** Bounds the memory of a node that cannot report. */
     private static final int MAX_UNREPORTED = 200_000;
 
@@ -247,7 +250,7 @@ public final class QuotaLedger {
 
     /** Whether an edge node finds no copy of the counts, without which its credit is of no use. */
     public boolean lacksCounts() {
-        return lookupFailures >= MAX_FAILURES;
+        return lookupFailures >= (regions ? MAX_REGIONAL_LOOKUPS : MAX_FAILURES);
     }
 
     /** For each account, the most that one key has used of the credit. */
@@ -355,6 +358,10 @@ public final class QuotaLedger {
         return MAX_WAIT_NANOS + (regions ? RegionLoss.ELECTION_NANOS : 0);
     }
 
+    private long maxWaitNanos(Waiter waiter) {
+        return regions && needsLookup(waiter) ? MAX_WAIT_NANOS + RegionLoss.REJOIN_NANOS : maxWaitNanos();
+    }
+
     /** A request that lacks only its count needs no majority. */
     private boolean isHopeless(Waiter waiter, long nowNanos) {
         return isStuck(nowNanos) && (!needsLookup(waiter) || lacksCounts());
@@ -400,7 +407,7 @@ public final class QuotaLedger {
         refunds.drain();
         credit.drain(unreported);
         for (Waiter waiter : List.copyOf(waiters)) {
-            boolean late = nowNanos - waiter.sinceNanos >= maxWaitNanos();
+            boolean late = nowNanos - waiter.sinceNanos >= maxWaitNanos(waiter);
             if (late && isReserved(waiter, nowNanos)) {
                 waiters.remove(waiter);
                 waiter.callback.accept(QuotaCredit.DENIED);
