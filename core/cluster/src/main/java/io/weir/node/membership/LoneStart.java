@@ -88,7 +88,7 @@ final class LoneStart {
         state = intact ? State.ALONE : State.NEVER;
         if (intact) {
             LOG.warn(
-                    "no majority of the voters has replied for {} s. This node starts with the state on its disk, which may lack changes and revocations, and has no credit for quotas and budgets",
+                    "no majority of the voters has replied for {} s. This node starts with the state on its disk, which may lack changes and revocations, and gets no new credit for quotas and budgets",
                     after.toSeconds());
             Cluster.get(system).manager().tell(Join.create(system.address()));
         }

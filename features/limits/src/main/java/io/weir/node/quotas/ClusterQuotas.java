@@ -2,6 +2,7 @@ package io.weir.node.quotas;
 
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Home;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.decide.RegionLoss;
@@ -269,6 +270,15 @@ public final class ClusterQuotas {
                 .collect(Collectors.toSet());
     }
 
+    private boolean hasNearHome(Members members) {
+        return !members.isCore()
+                && Home.get(scope.system())
+                        .address()
+                        .filter(home -> members.cores().stream()
+                                .anyMatch(core -> core.address().equals(home) && members.isNear(core)))
+                        .isPresent();
+    }
+
     private QuotaCredit.Counts local() {
         Optional<Tables> tables = log.votersTables();
         return tables.isPresent() ? new Applied(tables.get()) : QuotaCredit.Counts.NONE;
@@ -323,6 +333,7 @@ public final class ClusterQuotas {
         public void step(boolean stopping) {
             Members members = scope.members();
             note(members);
+            ledger.onHome(!members.isCore(), !members.hasRegions() || hasNearHome(members), System.nanoTime());
             ledger.nextLookup(local(), System.nanoTime()).ifPresent(ClusterQuotas.this::lookUp);
             // Whether the others are reachable is only known to a member.
             if (members.isServing() || stopping) {

@@ -135,6 +135,44 @@ final class QuotaRegionsSimulationTest {
     }
 
     @Test
+    void anEdgeNodeKeepsItsCreditIfTheLinkFailsAgainBeforeItsCoreNodeHasCaughtUp() {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            World world = flapping(seed, 1_000_000, 0.03);
+            world.load(node -> node.region == 0 && !node.core, 5, 20, () -> 1 + world.random.nextInt(1_000));
+            world.pass(20);
+            world.load(node -> node.region == 0 && !node.core, 5, 20, () -> 1 + world.random.nextInt(1_000));
+
+            assertThat(world.isolated).isZero();
+            assertThat(world.total()).isEqualTo(200);
+        });
+    }
+
+    @Test
+    void neverExceedsTheQuotaWhileALinkComesAndGoes() {
+        Seeds.ofCommit(Scale.of(4, 100)).forEach(seed -> {
+            World world = flapping(seed, 1_000, 0.1);
+            world.scheduler.after(60_000 * MS, world::heal);
+            world.scheduler.after(70_000 * MS, () -> world.behind = -1);
+            // The keys reach the end of their quota one after the other.
+            world.load(node -> true, 12, 100, () -> Integer.numberOfTrailingZeros(world.random.nextInt(1, 16)));
+
+            assertThat(world.admitted).containsEntry(0L, 1_000L).containsEntry(1L, 1_000L);
+        });
+    }
+
+    /** The first region is cut off. Its link returns in 10 s, and fails again 20 s later. */
+    private static World flapping(long seed, long limit, double credit) {
+        World world = new World(seed, 10, limit, credit);
+        world.pass(90);
+        world.cut(0);
+        world.pass(10);
+        world.behind = 0;
+        world.scheduler.after(10_000 * MS, world::heal);
+        world.scheduler.after(30_000 * MS, () -> world.cut(0));
+        return world;
+    }
+
+    @Test
     void aNodeThatStartsWhileCutOffRefusesAtOnce() {
         World world = new World(1, 5, 10_000, 0.05);
         world.cut(0);
@@ -211,6 +249,10 @@ final class QuotaRegionsSimulationTest {
         double credit;
         double rejectedShare;
         boolean copiesAway;
+
+        /** The region whose core node has not caught up since a cut. Its edge nodes have a home elsewhere. */
+        int behind = -1;
+
         int isolated = -1;
         long serial;
         long undecided;
@@ -299,12 +341,14 @@ final class QuotaRegionsSimulationTest {
             boolean recalls = log.recallIndex == index;
             IntStream.range(0, RegionLinks.REGIONS)
                     .forEach(region -> links.send(region, () -> {
-                        applied[region] = Math.max(applied[region], index);
+                        applied[region] = region == behind ? applied[region] : Math.max(applied[region], index);
                         if (recalls) {
                             nodes.stream()
                                     .filter(node -> node.region == region)
                                     .forEach(node -> node.after(
-                                            MS, () -> node.ledger.onRecall(applied[region], scheduler.now())));
+                                            MS,
+                                            () -> node.ledger.onRecall(
+                                                    Math.max(index, applied[region]), scheduler.now())));
                         }
                     }));
             return result;
@@ -383,6 +427,7 @@ final class QuotaRegionsSimulationTest {
             }
 
             void advance() {
+                ledger.onHome(!core, region != behind, scheduler.now());
                 ledger.nextLookup(this, scheduler.now()).ifPresent(lookup -> after(MS, () -> lookUp(lookup)));
                 ledger.next(this, running.size(), scheduler.now(), 0)
                         .ifPresent(step -> links.call(region, () -> {
@@ -403,7 +448,7 @@ final class QuotaRegionsSimulationTest {
             void lookUp(QuotaLedger.Lookup lookup) {
                 if (copiesAway) {
                     after(5_000 * MS, () -> ledger.onLookup(-1, Map.of()));
-                } else if (applied[region] >= lookup.index()) {
+                } else if (applied[region] >= lookup.index() && (region != behind || region == isolated)) {
                     select(lookup, applied[region]).run();
                 } else {
                     links.call(region, () -> select(lookup, log.index));
