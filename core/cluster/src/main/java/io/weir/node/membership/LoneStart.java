@@ -1,5 +1,6 @@
 package io.weir.node.membership;
 
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
@@ -35,7 +36,9 @@ final class LoneStart {
         READING,
         ALONE,
         ENDING,
-        /** It has joined the others, or has no state to start with. */
+        /** It has joined the others, and is catching up. */
+        JOINED,
+        /** It has caught up with them, or has no state to start with. */
         NEVER
     }
 
@@ -51,8 +54,10 @@ final class LoneStart {
     void onStatus(LogStatus status) {
         if (state == State.SEARCHING) {
             search(status);
+        } else if (state == State.JOINED) {
+            awaitCatchUp(status);
         }
-        if (state == State.SEARCHING || state == State.NEVER) {
+        if (state == State.SEARCHING || state == State.JOINED || state == State.NEVER) {
             joining.accept(status);
         } else if (state == State.ALONE
                 && (LogJoin.isLed(status) || !status.votes())
@@ -66,12 +71,29 @@ final class LoneStart {
     private void search(LogStatus status) {
         long now = System.nanoTime();
         if (!Members.of(system).all().isEmpty()) {
-            state = State.NEVER;
+            state = State.JOINED;
+            ledNanos = now;
         } else if (LogJoin.isLed(status)) {
             ledNanos = now;
         } else if (now - ledNanos > after.toNanos() && mayStart(status)) {
             state = State.READING;
             CoreLog.get(system).startAlone().thenAccept(this::onRead);
+        }
+    }
+
+    /** A member that is cut off before it has caught up could serve nothing until the link returns. */
+    private void awaitCatchUp(LogStatus status) {
+        long now = System.nanoTime();
+        if (ClusterLog.get(system).whenCaughtUp().toCompletableFuture().isDone()) {
+            state = State.NEVER;
+        } else if (LogJoin.isLed(status)) {
+            ledNanos = now;
+        } else if (now - ledNanos > after.toNanos()
+                && mayStart(status)
+                && Members.of(system).isCutOffRegion()) {
+            state = State.ENDING;
+            LOG.warn("this node was cut off before it had caught up, and starts over");
+            Membership.startOver(system);
         }
     }
 
