@@ -122,7 +122,9 @@ class LogStoriesTest {
                         assertThat(world.checks.writes(world.any(world.running()), 2 * WRITE_MILLIS))
                                 .isTrue();
                     }
-                    world.machines.stream().filter(Machine::runs).forEach(machine -> assertThat(writes(world, machine))
+                    // With a bare majority, a lost message can cause another election.
+                    world.machines.stream().filter(Machine::runs).forEach(machine -> assertThat(
+                                    world.checks.writes(machine, 2 * WRITE_MILLIS))
                             .isTrue());
                 },
                 45);

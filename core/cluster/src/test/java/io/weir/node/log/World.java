@@ -230,6 +230,7 @@ final class World {
         long end = now + HEALING_MILLIS;
         require(runUntil(HEALING_MILLIS, this::isWhole), "the cluster has not healed");
         for (Machine machine : ours()) {
+            end += 2L * roundTripMillis; // the writes follow each other
             require(checks.writes(machine, end - now), machine.name + " cannot write");
         }
         require(runUntil(end - now, this::isWhole), "the cluster has not stayed whole");
