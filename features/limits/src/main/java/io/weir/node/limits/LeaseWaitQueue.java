@@ -145,11 +145,20 @@ final class LeaseWaitQueue {
                 .add(() -> one.waiter().decided(admission, reply));
     }
 
+    /** A waiter that throws must not keep the others from their decisions. */
+    private static void runAlone(Runnable reply) {
+        try {
+            reply.run();
+        } catch (RuntimeException e) {
+            LOG.error("A request failed after it had waited for a rate limit", e);
+        }
+    }
+
     /** Delivers the decisions as one task per event loop. */
     void deliver() {
         decided.forEach((loop, replies) -> {
             try {
-                loop.execute(() -> replies.forEach(Runnable::run));
+                loop.execute(() -> replies.forEach(LeaseWaitQueue::runAlone));
             } catch (RejectedExecutionException e) {
                 // The loop has ended, and its exchanges with it.
                 replies.clear();
