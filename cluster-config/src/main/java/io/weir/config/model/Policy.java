@@ -91,6 +91,11 @@ public interface Policy {
         return 0;
     }
 
+    /** This policy with {@code defaults.scope} applied to its limit of failed logins, if it has one. */
+    default Policy withFailureScope(Reach usual) {
+        return this;
+    }
+
     /** What it counts for longer than a moment. */
     default List<Counts> counts() {
         return List.of();
@@ -334,6 +339,15 @@ public interface Policy {
             forward = Collections.unmodifiableMap(new LinkedHashMap<>(forward));
         }
 
+        @Override
+        public Policy withFailureScope(Reach usual) {
+            Optional<FailedLoginLimit> limit = guessing.map(own -> own.withDefaultScope(usual));
+            return limit.equals(guessing)
+                    ? this
+                    : new Authenticate(
+                            name, requirement, forwardCredentials, forward, limit, stripsElsewhere, consumerGroups);
+        }
+
         /** With the defaults. */
         public static Authenticate of(String name, Requirement requirement) {
             return new Authenticate(name, requirement, false, Map.of(), Optional.of(FailedLoginLimit.DEFAULT), true);
@@ -357,8 +371,21 @@ public interface Policy {
      * @param failures per name and address, 1 to 10,000; the limits per name and per address are ten times that
      * @param per the period in which that many failures expire, from one second to one day
      */
-    record FailedLoginLimit(int failures, Duration per) {
+    record FailedLoginLimit(int failures, Duration per, Reach scope) {
         public static final FailedLoginLimit DEFAULT = new FailedLoginLimit(10, Duration.ofMinutes(1));
+
+        public FailedLoginLimit(int failures, Duration per) {
+            this(failures, per, Reach.GATEWAY_BY_DEFAULT);
+        }
+
+        public FailedLoginLimit withDefaultScope(Reach usual) {
+            return new FailedLoginLimit(failures, per, scope.withDefault(usual));
+        }
+
+        /** Equal for limits that differ only in whether their scope is written or inherited. */
+        public FailedLoginLimit effective() {
+            return new FailedLoginLimit(failures, per, scope.isRegional() ? Reach.REGION : Reach.GATEWAY);
+        }
     }
 
     /** The credentials that a request must have. */

@@ -1,6 +1,6 @@
 package io.weir.config.model;
 
-/** The field {@code scope}: which nodes share a rate limit, a concurrency limit or a sticky key. */
+/** The field {@code scope}: which nodes share a rate limit, a concurrency limit, a failure limit or a sticky key. */
 public enum Reach {
     GATEWAY,
     REGION,

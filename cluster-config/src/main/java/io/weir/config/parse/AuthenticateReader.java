@@ -5,6 +5,7 @@ import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.Policy.Requirement;
+import io.weir.config.model.Reach;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.config.parse.SyntaxNode.Scalar;
 import java.time.Duration;
@@ -183,7 +184,8 @@ public final class AuthenticateReader {
                         ValueType.duration(Duration.ofSeconds(1), MAX_FAILURE_PERIOD)
                                 .expecting("a duration from 1s to 24h"),
                         FailedLoginLimit.DEFAULT.per());
+        Reach scope = ReachReader.read(fields, "its own count, and allows all `failures`", Reach.GATEWAY_BY_DEFAULT);
         fields.end();
-        return new FailedLoginLimit(failures, per);
+        return new FailedLoginLimit(failures, per, scope);
     }
 }

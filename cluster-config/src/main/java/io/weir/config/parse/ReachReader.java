@@ -27,7 +27,7 @@ public final class ReachReader {
 
     static Reach ofDefaults(MappingReader defaults) {
         return defaults.about(
-                        "The `scope` of the rates, concurrency limits and sticky keys that have none. With `region`, each"
+                        "The `scope` of the rates, concurrency limits, failure limits and sticky keys that have none. With `region`, each"
                                 + " [region](operate/regions.md) decides alone. Quotas and budgets always count over the whole gateway.")
                 .valueOr("scope", TYPE, Reach.GATEWAY);
     }
@@ -37,7 +37,7 @@ public final class ReachReader {
         return fields.rejected(
                 "scope",
                 "is not available for " + subject + ", which counts over all regions",
-                "scope only on a rate, a concurrency limit or a sticky key");
+                "scope only on a rate, a concurrency limit, a failure limit or a sticky key");
     }
 
     /** Items that are reused from an earlier configuration still have its default. Unchanged ones keep their identity. */
@@ -90,7 +90,7 @@ public final class ReachReader {
             plans.replaceAll((name, own) -> with(usual, own));
             return new Concurrency.PerKey(limit.name(), limit.keys(), with(usual, limit.limit()), plans);
         }
-        return policy;
+        return policy.withFailureScope(usual);
     }
 
     private static Policy.Allowance with(Reach usual, Policy.Allowance own) {

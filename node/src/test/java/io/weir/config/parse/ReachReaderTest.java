@@ -8,6 +8,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Reach;
 import io.weir.config.model.Upstream;
+import io.weir.node.issuer.TokenEndpoint;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,11 @@ final class ReachReaderTest {
               - { name: c, rate-limit: { key: address, rate: 9/s, scope: region } }
               - { name: d, rate-limit: { key: address, quota: { requests: 5, per: day } } }
               - { name: e, concurrency: { key: address, max: 5 } }
+              - { name: f, authenticate: { any-of: [{ basic: {} }] } }
+              - { name: g, authenticate: { any-of: [{ basic: {} }], failure-limit: { scope: gateway } } }
+              - { name: h, authenticate: { any-of: [{ basic: {} }], failure-limit: { scope: region } } }
+            routes:
+              - { name: i, match: { path: /token }, token-endpoint: { issuer: "https://example.com" } }
             """;
 
     @Test
@@ -38,6 +44,12 @@ final class ReachReaderTest {
                             .flatMap(policy -> ((Policy.RateLimit) policy).withPlanLimits()))
                     .extracting(limit -> limit.allowance().scope().isRegional())
                     .containsExactly(regional, regional, false, false, true, false);
+            assertThat(live.policies().subList(5, 9))
+                    .map(policy -> policy instanceof TokenEndpoint endpoint
+                            ? endpoint.failureLimit()
+                            : ((Policy.Authenticate) policy).guessing())
+                    .map(limit -> limit.orElseThrow().scope().isRegional())
+                    .containsExactly(regional, false, true, regional);
             Upstream upstream = live.upstreams().get(0);
             assertThat(List.of(
                             ((Concurrency.PerKey) live.policies().get(4))

@@ -1,12 +1,14 @@
 package io.weir.node.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.Policy.Requirement;
+import io.weir.config.model.Reach;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -183,6 +185,52 @@ final class FailedLoginLimiterTest {
             Await.until(() -> "a response", () -> one.resumed() != null);
             assertThat(Objects.requireNonNull(one.denied()).status()).isEqualTo(status);
         }
+    }
+
+    @Test
+    void aChargeThatThrowsDoesNotStayPending() {
+        List<Limiter.Waiter> waiters = new ArrayList<>();
+        Limiters broken = policy -> new Limiter() {
+            @Override
+            public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
+                if (policy.name().contains("by name")) {
+                    throw new IllegalStateException("broken");
+                }
+                return Admission.WAIT;
+            }
+
+            @Override
+            public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
+                waiters.add(waiter);
+            }
+        };
+        FailedLoginLimiter limiter = FailedLoginLimiter.of(TERMS, "", broken, new FailedLoginLimiter.Memory());
+        FailedLoginLimiter.FailedLogin guess = new FailedLoginLimiter.FailedLogin("alice", 0, 1);
+
+        limiter.charge(exchange("A: b"), guess, pause -> {});
+        assertThatThrownBy(() -> waiters.get(0).decided(Limiter.Admission.ADMITTED, new LimitStatus()))
+                .hasMessage("broken");
+        limiter.charge(exchange("A: b"), guess, pause -> {});
+
+        assertThat(waiters).hasSize(2);
+    }
+
+    @Test
+    void eachScopeHasItsBucketsWhetherItIsWrittenOrInherited() {
+        List<Boolean> regional = new ArrayList<>();
+        Limiters limiters = policy -> {
+            regional.add(policy.allowance().scope().isRegional());
+            return new Buckets().of(policy);
+        };
+        AuthenticationState state = new AuthenticationState(
+                AuthFakes.ports(FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.NONE)));
+
+        assertThat(Stream.of(Reach.values())
+                        .map(scope ->
+                                state.guesses(Optional.of(new FailedLoginLimit(FAILURES, TERMS.per(), scope)), ""))
+                        .distinct())
+                .hasSize(2);
+        assertThat(regional).containsExactly(false, false, false, true, true, true);
     }
 
     @Test

@@ -69,7 +69,8 @@ public final class AuthenticationState {
     }
 
     FailedLoginLimiter guesses(Optional<FailedLoginLimit> limit, String scope) {
-        return limit.map(terms -> guesses.get(
+        return limit.map(FailedLoginLimit::effective)
+                .map(terms -> guesses.get(
                         Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters, counted)))
                 .orElse(FailedLoginLimiter.NOT_COUNTED);
     }

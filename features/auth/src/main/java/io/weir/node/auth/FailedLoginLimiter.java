@@ -18,13 +18,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Throttles brute-force attempts. Before its response, each failure takes a token from exact cluster-wide limits: per
+ * Throttles brute-force attempts. Before its response, each failure takes a token from exact limits of the gateway or region: per
  * address and, if there is a name, per name and per pair. Without a token the response is 429, and this node rejects
  * that key until one is available. The cluster therefore reports exactly as many failures as the limits allow. A valid
  * credential is not counted and costs one lookup in a usually empty table. Thread-safe, never blocks.
@@ -80,10 +81,13 @@ final class FailedLoginLimiter {
             made[i] = limiters.of(new Policy.RateLimit(
                     // Cannot clash with a configured policy name.
                     "wrong credentials by " + COUNTED[i] + ", " + terms.failures() + " in " + terms.per() + scope,
-                    RequestKey.ADDRESS,
-                    rate * times,
-                    (long) terms.failures() * times,
-                    Policy.WhenOwnerLost.SHARE));
+                    List.of(RequestKey.ADDRESS),
+                    new Policy.Allowance(
+                            rate * times, (long) terms.failures() * times, Optional.empty(), terms.scope()),
+                    Policy.WhenOwnerLost.SHARE,
+                    Map.of(),
+                    Policy.Cost.ONE,
+                    false));
         }
         return new FailedLoginLimiter(made, memory.byLimit.get(Map.entry(terms, scope), any -> new Counted()));
     }
@@ -211,9 +215,14 @@ final class FailedLoginLimiter {
                 return;
             }
             next++;
-            long pause = run();
-            if (pause != WAIT) {
-                taker.charged(pause);
+            long pause = MIN_NANOS;
+            try {
+                pause = run();
+            } finally {
+                // Otherwise an exception would leave the charge pending, and all its repeats would wait.
+                if (pause != WAIT) {
+                    taker.charged(pause);
+                }
             }
         }
 

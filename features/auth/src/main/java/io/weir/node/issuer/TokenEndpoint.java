@@ -1,6 +1,7 @@
 package io.weir.node.issuer;
 
 import io.weir.config.model.Policy;
+import io.weir.config.model.Reach;
 import io.weir.config.model.TokenIssuer;
 import io.weir.config.parse.AuthenticateReader;
 import io.weir.config.parse.MappingReader;
@@ -83,6 +84,18 @@ public record TokenEndpoint(
     @Override
     public List<?> powers() {
         return audience.stream().map(one -> List.of(issuer, one)).toList();
+    }
+
+    @Override
+    public Policy withFailureScope(Reach usual) {
+        return new TokenEndpoint(
+                name,
+                issuer,
+                audience,
+                lifetime,
+                keyRotation,
+                keySet,
+                failureLimit.map(own -> own.withDefaultScope(usual)));
     }
 
     KeyRing.Terms terms() {
