@@ -9,6 +9,7 @@ import io.weir.node.state.CoreContext;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.KeyReader;
+import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.McpCall;
 import io.weir.node.state.McpRound;
 import io.weir.node.state.Spending;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ final class BudgetFilter implements Filter {
     private static final Problem RESERVED = Problem.of(429, "budget-reserved", "The rest of the budget is reserved");
     private static final Problem NO_PRICE = Problem.of(403, "no-price", "The request has no price");
     private static final Problem UNBOUNDED = Problem.of(400, "unbounded-cost", "The cost of the request has no bound");
+    private static final Problem UNDECIDED = Problem.of(503, "undecided", "The budget could not be checked")
+            .withDetail("The cost of the request could not be reserved in its budget: this node has too little credit,"
+                    + " and no majority of the cluster has replied.");
 
     private final BudgetPolicy policy;
 
@@ -195,7 +200,10 @@ final class BudgetFilter implements Filter {
         Thresholds.Subject subject = thresholds == null ? null : Thresholds.Subject.of(exchange, policy.keys());
         CompletableFuture<Optional<ClusterState.Reservation>> reserved =
                 state.reserve(key, amount, ceiling, end).toCompletableFuture();
-        Function<Optional<ClusterState.Reservation>, Boolean> hold = result -> {
+        BiFunction<Optional<ClusterState.Reservation>, @Nullable Throwable, Admission> hold = (result, failure) -> {
+            if (failure != null) {
+                return Admission.UNDECIDED;
+            }
             result.ifPresent(reservation -> bill.add(
                     subject == null
                             ? reservation
@@ -204,17 +212,19 @@ final class BudgetFilter implements Filter {
                                     .thenRun(() -> report(subject, state.lastSeen(key, end), ceiling, 1, end)),
                     amount,
                     cost));
-            return result.isPresent();
+            return result.isPresent() ? Admission.ADMITTED : Admission.DENIED;
         };
         if (!reserved.isDone()) {
             exchange.extendWait(RegionLoss.ELECTION_NANOS);
         }
         // The bill gets the reservation even if the request has ended meanwhile.
         return exchange.await(
-                reserved.isDone() ? reserved.thenApply(hold) : reserved.thenApplyAsync(hold, exchange.loop()),
-                fits -> fits
-                        ? Outcome.CONTINUE
-                        : exchange.await(state.sum(key, end), sum -> {
+                reserved.isDone() ? reserved.handle(hold) : reserved.handleAsync(hold, exchange.loop()),
+                decision -> switch (decision) {
+                    case ADMITTED -> Outcome.CONTINUE;
+                    case UNDECIDED, WAIT -> deny(exchange, UNDECIDED);
+                    case DENIED ->
+                        exchange.await(state.sum(key, end), sum -> {
                             if (subject != null) {
                                 report(subject, sum, ceiling, amount, end);
                             }
@@ -222,7 +232,8 @@ final class BudgetFilter implements Filter {
                                 counters.notices.onRejected(policy.name(), whose, amount, end);
                             }
                             return reject(exchange, amount, ceiling, sum, end);
-                        }));
+                        });
+                });
     }
 
     private void report(Thresholds.Subject subject, ClusterState.Sum sum, long ceiling, long needed, Instant end) {

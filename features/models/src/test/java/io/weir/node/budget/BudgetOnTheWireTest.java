@@ -20,6 +20,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.LocalState;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -455,6 +456,28 @@ class BudgetOnTheWireTest {
             Await.until(() -> "the request is logged", () -> gateway.ended().size() == 1);
             assertThat(second.requests()).isEmpty();
             awaitCharged(0);
+        }
+    }
+
+    @Test
+    void namesTheLackOfCreditIfNoReservationCanBeStored() {
+        ClusterState cutOff = (ClusterState) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterState.class},
+                (proxy, method, arguments) -> method.getName().equals("reserve")
+                        ? CompletableFuture.failedFuture(new IllegalStateException())
+                        : method.invoke(state, arguments));
+        try (TestBackend backend = backend(200, "", USAGE);
+                TestGateway gateway = TestGateway.start(
+                        ports ->
+                                ports.with(PolicyStates.class, policy -> cutOff).with(BudgetCounters.class, counters()),
+                        DOCUMENT.formatted(backend.address(), backend.address(), "own"))) {
+            WireMessage response = post(gateway, CHAT, ASK);
+
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.body())
+                    .contains("undecided", "too little credit")
+                    .doesNotContain("in time");
         }
     }
 
