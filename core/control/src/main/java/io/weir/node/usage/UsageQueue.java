@@ -69,8 +69,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         writing.numbers[at] = exchange.bytesIn;
         writing.numbers[at + 1] = exchange.bytesOut;
         writing.numbers[at + 2] = exchange.startNanos == 0 ? 0 : exchange.latencyNanos();
-        writing.numbers[at + 3] =
-                outcome == Outcome.DENIED || outcome == Outcome.UNROUTED ? 0 : Math.max(1, exchange.cost);
+        writing.numbers[at + 3] = isRejected(exchange, outcome) ? 0 : Math.max(1, exchange.cost);
         writing.numbers[at + 4] = Math.max(1, exchange.units);
         if (slot == CHUNK - 1) {
             Chunk free = spare.poll();
@@ -79,6 +78,13 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         }
         written.setRelease(position + 1);
         onWork.run();
+    }
+
+    /** A limit also rejects with 503, such as a quota on a node without credit. */
+    private static boolean isRejected(ExchangeRecord exchange, Outcome outcome) {
+        return outcome == Outcome.DENIED
+                || outcome == Outcome.UNROUTED
+                || (outcome == Outcome.FAILED && exchange.policy != null);
     }
 
     private static Outcome outcome(ExchangeRecord exchange) {

@@ -119,6 +119,22 @@ class UsageResourceTest {
     }
 
     @Test
+    void aRequestThatALimitRejectsWith503HasNoCost() throws Exception {
+        ExchangeRecord rejected = request("no-credit", "acme", 503, 1);
+        rejected.cost(5);
+        rejected.deniedBy("quota");
+        count(rejected);
+
+        assertThat(admin.get(HOUR + "&route=no-credit&by=outcome&format=csv")
+                        .body()
+                        .lines()
+                        .toList()
+                        .get(1))
+                .startsWith("failed,1,1,")
+                .endsWith(",0,0,0");
+    }
+
+    @Test
     void countsOfRelease020AreReadAndStayUnclassified() throws Exception {
         byte[] stored = Base64.getDecoder()
                 .decode(
