@@ -1,12 +1,18 @@
 package io.weir.node.status;
 
+import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.protocol.admin.StatusReport.Finding;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds endpoints that count as healthy, but hang, or fail or are slow while others of their upstream are not. Pure. */
 final class EndpointFindings {
@@ -17,35 +23,50 @@ final class EndpointFindings {
 
     private EndpointFindings() {}
 
-    /** @param recent by upstream and endpoint */
-    static List<Finding> of(UsageReport recent) {
-        return recent.rows().stream()
+    /** @param recent by upstream, endpoint and the region of the node */
+    static List<Finding> of(UsageReport recent, List<EndpointHealth> endpoints) {
+        Map<String, String> regions = new HashMap<>();
+        endpoints.stream()
+                .filter(one -> !one.region().isEmpty())
+                .forEach(one -> regions.put(one.upstream() + "/" + one.endpoint(), one.region()));
+        Map<String, Finding> found = new TreeMap<>();
+        recent.rows().stream()
                 .filter(row -> !endpoint(row).isEmpty()
                         && !endpoint(row).startsWith("(")
                         && row.figures().requests() >= MIN_REQUESTS)
-                .collect(Collectors.groupingBy(row -> row.key().getOrDefault("upstream", "")))
-                .entrySet()
+                .collect(Collectors.groupingBy(row -> List.of(row.key().getOrDefault("upstream", ""), origin(row))))
+                .values()
                 .stream()
-                .flatMap(upstream -> {
-                    List<Figures> all = upstream.getValue().stream()
-                            .map(UsageReport.Row::figures)
-                            .toList();
-                    // Quick errors are no measure for the others.
-                    Optional<Figures> usual = median(all.stream()
-                            .filter(one -> !isOften(one.errors() + one.abandoned(), one))
-                            .toList());
-                    return upstream.getValue().stream().flatMap(row -> trouble(row.figures(), usual).stream()
-                            .map(text -> new Finding(
-                                    Finding.WARNING,
-                                    "endpoint",
-                                    upstream.getKey() + "/" + endpoint(row),
-                                    text,
-                                    "",
-                                    "")));
-                })
-                .sorted(Comparator.comparing(Finding::name))
-                .limit(MAX_FINDINGS)
-                .toList();
+                .flatMap(rows -> compare(rows, row -> regions.getOrDefault(name(row), origin(row))))
+                .forEach(finding -> found.putIfAbsent(finding.name(), finding));
+        return found.values().stream().limit(MAX_FINDINGS).toList();
+    }
+
+    /**
+     * Latency includes the distance, so it is compared only among the endpoints of one region.
+     *
+     * @param rows the requests of one region to one upstream
+     */
+    private static Stream<Finding> compare(List<UsageReport.Row> rows, Function<UsageReport.Row, String> region) {
+        // Quick errors are no measure for the others.
+        Map<String, Optional<Figures>> usual = rows.stream()
+                .filter(row -> !isOften(row.figures().errors() + row.figures().abandoned(), row.figures()))
+                .collect(Collectors.groupingBy(
+                        region, Collectors.collectingAndThen(Collectors.toList(), EndpointFindings::median)));
+        return rows.stream()
+                .flatMap(row -> trouble(
+                        row.figures(), !usual.isEmpty(), usual.getOrDefault(region.apply(row), Optional.empty()))
+                        .map(text -> origin(row).isEmpty() ? text : text + " (from " + origin(row) + ")")
+                        .map(text -> new Finding(Finding.WARNING, "endpoint", name(row), text, "", ""))
+                        .stream());
+    }
+
+    private static String name(UsageReport.Row row) {
+        return row.key().getOrDefault("upstream", "") + "/" + endpoint(row);
+    }
+
+    private static String origin(UsageReport.Row row) {
+        return row.key().getOrDefault("region", "");
     }
 
     private static String endpoint(UsageReport.Row row) {
@@ -53,8 +74,9 @@ final class EndpointFindings {
     }
 
     /** By latency; of two, the faster. */
-    private static Optional<Figures> median(List<Figures> all) {
+    private static Optional<Figures> median(List<UsageReport.Row> all) {
         return all.stream()
+                .map(UsageReport.Row::figures)
                 .sorted(Comparator.comparingDouble(Figures::p50Millis))
                 .skip(Math.max(0, all.size() - 1) / 2)
                 .findFirst();
@@ -64,12 +86,12 @@ final class EndpointFindings {
         return count >= MIN_REQUESTS && count * 5 >= of.requests();
     }
 
-    private static Optional<String> trouble(Figures own, Optional<Figures> usual) {
+    private static Optional<String> trouble(Figures own, boolean othersWork, Optional<Figures> usual) {
         if (isOften(own.abandoned(), own)) {
             return Optional.of(
                     "hanging: clients gave up on " + own.abandoned() + " of " + own.requests() + " requests");
         }
-        if (usual.isPresent() && isOften(own.errors(), own)) {
+        if (othersWork && isOften(own.errors(), own)) {
             return Optional.of(
                     "failing: " + own.errors() + " of " + own.requests() + " requests, unlike other endpoints");
         }

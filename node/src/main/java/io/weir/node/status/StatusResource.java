@@ -80,8 +80,8 @@ public final class StatusResource implements AdminExtension {
         this.ofModules = ofModules;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
         checks.put("endpoints", new Part<>(() -> usage.stored(
-                        recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT))
-                .thenApply(EndpointFindings::of)));
+                        recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT, Dimension.REGION))
+                .thenApply(report -> EndpointFindings.of(report, health.endpoints()))));
         checks.put("routes", new Part<>(() -> usage.stored(recent(clock.instant(), Dimension.ROUTE, Dimension.OUTCOME))
                 .thenApply(report -> RevisionFindings.ofUnrouted(report, former.get()))));
     }
