@@ -27,7 +27,7 @@ enum Kind {
             "region",
             "cluster",
             "regions",
-            "REGION=name state nodes reachable voters ROUND-TRIP=roundTrips CREDIT-LEFT=creditLeft?",
+            "REGION=name state NODES=nodeCount reachable voters ROUND-TRIP=roundTrips CREDIT-LEFT=creditLeft?",
             "name"),
     ROUTES(
             "route",
@@ -357,6 +357,11 @@ enum Kind {
                                 item.path("roundTripMillis").properties().stream()
                                         .map(trip -> trip.getKey() + " " + trip.getValue() + " ms")
                                         .collect(Collectors.joining(", ")))
+                        // The edge nodes of a lost region are no members any more.
+                        .put(
+                                "nodeCount",
+                                (Json.text(item, "state").equals("unreachable") ? "at least " : "")
+                                        + Json.text(item, "nodes"))
                         .put(
                                 "creditLeft",
                                 Json.list(item.path("credit")).stream()

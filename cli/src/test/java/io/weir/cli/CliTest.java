@@ -102,6 +102,14 @@ class CliTest {
                 !typed.isEmpty());
     }
 
+    @ParameterizedTest
+    @CsvSource({"up, 1", "unreachable, at least 1"})
+    void theNodesOfALostRegionAreALowerBound(String state, String expected) {
+        var region = Json.object().put("state", state).put("nodes", 1);
+        Kind.REGIONS.summarize(region);
+        assertThat(Json.text(region, "nodeCount")).isEqualTo(expected);
+    }
+
     @Test
     void listsALostNode() {
         responses =

@@ -18,7 +18,7 @@ export function Regions({ regions }) {
   return html`<${Card} title="Regions">
     <${Table} label="Regions" rows=${regions} rowKey=${({ name }) => name} columns=${[
       { title: 'Region', cell: (region) => html`<a href=${link('usage', { region: region.name })}><b>${region.name}</b></a> <${RegionState} region=${region} />
-        <small>${region.reachable} of ${format.plural(region.nodes, 'node')}</small>` },
+        <small>${region.reachable} of ${region.state === 'unreachable' ? 'at least ' : ''}${format.plural(region.nodes, 'node')}</small>` },
       { title: 'Voters', wide: true, cell: ({ voters }) => voters.join(', ') || format.NONE },
       { title: 'Round trip', cell: ({ roundTripMillis }) => lines(Object.entries(roundTripMillis), ([to, millis]) => html`<span class="unbroken">${millis} ms</span> <span class="muted">to ${to}</span>`) },
       hasCredit && { title: 'Credit left', number: true, cell: ({ credit }) => lines(credit, (one) => html`${percent(one.remaining)} <span class="muted">(${percent(one.held)} held)</span><small>${one.kind} ${format.shorten(one.policy)}</small>`) },
