@@ -161,11 +161,13 @@ public final class RosterState {
 
     private Optional<EdgeMessage> rejection(List<String> roles) {
         return cores.obstacle
-                .or(() -> cores.majority
-                                || cores.sheltered.filter(roles::contains).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("it cannot reach a majority"))
+                .or(() -> isResponsibleFor(roles) ? Optional.empty() : Optional.of("it cannot reach a majority"))
                 .map(reason -> new EdgeMessage.Rejected(self, reason));
+    }
+
+    /** Without a majority, only for the edge nodes of its region. */
+    private boolean isResponsibleFor(List<String> roles) {
+        return cores.majority || cores.sheltered.filter(roles::contains).isPresent();
     }
 
     private void heard(EdgeMessage.Heartbeat heartbeat, long now) {
@@ -250,6 +252,9 @@ public final class RosterState {
         if (!changed.nodes.equals(cores.nodes)) {
             coresChangedNanos = now;
         }
+        if (changed.majority && cores.sheltered.isPresent()) {
+            heardNanos.clear(); // it learns of their other homes first
+        }
         cores = changed;
 
         changed(now);
@@ -313,9 +318,10 @@ public final class RosterState {
     }
 
     private List<Entry> watched() {
-        boolean adopts = self.equals(cores.leader) && cores.majority;
+        boolean adopts = self.equals(cores.leader) || !cores.majority;
         return entries.values().stream()
-                .filter(entry -> entry.home == uid || adopts && !cores.voters.contains(entry.home))
+                .filter(entry -> entry.home == uid
+                        || adopts && isResponsibleFor(entry.edge.roles()) && !cores.voters.contains(entry.home))
                 .toList();
     }
 
@@ -327,15 +333,15 @@ public final class RosterState {
     private void tick(long lateNanos, long now) {
         ticking = false;
         List<Entry> watched = watched();
-        // Silence means nothing if this node was held up itself, or is cut off.
-        if (lateNanos > TICK.toNanos() || !cores.majority) {
-            heardNanos.clear();
-        }
         Set<Id> ids = new HashSet<>();
         long extraNanos = patience.extraNanos(now);
         for (Entry entry : watched) {
             Id id = Id.of(entry.edge);
             ids.add(id);
+            // Silence means nothing if this node was held up itself, or is cut off from that one.
+            if (lateNanos > TICK.toNanos() || !isResponsibleFor(entry.edge.roles())) {
+                heardNanos.remove(id);
+            }
             check(entry, now - heardNanos.computeIfAbsent(id, edge -> now) - restNanos(id), extraNanos);
         }
         heardNanos.keySet().retainAll(ids);
@@ -347,7 +353,9 @@ public final class RosterState {
 
     private void check(Entry entry, long silentNanos, long extraNanos) {
         Node edge = entry.edge;
-        if (silentNanos > REMOVE_NANOS + 2 * extraNanos) {
+        boolean overdue = silentNanos > REMOVE_NANOS + 2 * extraNanos;
+        // Without a majority it stays as unreachable, because it may have a home that this node does not know of.
+        if (overdue && cores.majority) {
             effects.cutOff(edge);
             replace(entry, Optional.empty());
             return;
@@ -356,7 +364,7 @@ public final class RosterState {
             Node silent = new Node(edge.address(), edge.uid(), edge.roles(), edge.status(), false);
             replace(entry, Optional.of(new Entry(silent, entry.home, entry.registration, entry.stay)));
         }
-        if ((silentNanos > PROBE_NANOS || effects.hasEnded(edge)) && probing.add(Id.of(edge))) {
+        if ((!overdue && silentNanos > PROBE_NANOS || effects.hasEnded(edge)) && probing.add(Id.of(edge))) {
             effects.probe(edge, ended -> {
                 probing.remove(Id.of(edge));
                 if (ended) {

@@ -59,6 +59,40 @@ class RegionalHomesTest {
         settle();
         assertThat(edge.home).isIn("us/core", "ap/core");
         assertThat(edge.sheltered).isFalse();
+        assertThat(near.entry(edge).orElseThrow().edge().reachable()).isFalse();
+
+        near.cutOff = false;
+        settle();
+        assertThat(edge.home).isEqualTo("eu/core");
+        assertThat(world.cores)
+                .allMatch(core -> core.entry(edge).orElseThrow().edge().reachable());
+    }
+
+    @RepeatedTest(20)
+    void aRegionThatIsCutOffNoticesTheLossOfItsEdgeNodes() {
+        EdgeWorld.Edge crashed = world.new Edge("eu/crashed");
+        EdgeWorld.Edge silent = world.new Edge("eu/silent");
+        settle();
+        near.cutOff = true;
+        world.severed = "eu";
+        settle();
+        crashed.alive = false;
+        silent.mute = true;
+        settle();
+        assertThat(edge.members)
+                .contains(edge.node(true), silent.node(false))
+                .noneMatch(node -> node.uid() == crashed.uid);
+
+        silent.mute = false;
+        settle();
+        assertThat(edge.members).contains(silent.node(true));
+
+        silent.mute = true;
+        settle();
+        silent.alive = false;
+        silent.mute = false;
+        settle();
+        assertThat(edge.members).noneMatch(node -> node.uid() == silent.uid);
     }
 
     private void settle() {
