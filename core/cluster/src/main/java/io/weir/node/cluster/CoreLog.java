@@ -214,6 +214,11 @@ public final class CoreLog implements Extension {
     /** Runs the listener soon, and whenever the status may have changed; one call at a time. It must not block. */
     public void onChange(Consumer<LogStatus> listener) {
         listeners.add(listener);
+        refresh();
+    }
+
+    /** Runs the listeners soon. */
+    public void refresh() {
         tell(LogServer::changed);
     }
 

@@ -1,13 +1,18 @@
 package io.weir.node.membership;
 
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.internals.pekko.OutboundStreams;
+import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -19,6 +24,8 @@ import org.apache.pekko.cluster.UniqueAddress;
 final class StalledConnections {
     /** Shorter outages lose no message, and TCP recovers from them in time. */
     private static final Duration ABORT_AFTER = Duration.ofSeconds(10);
+
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
     private final Consumer<Runnable> later;
     private final Consumer<UniqueAddress> abort;
@@ -35,14 +42,49 @@ final class StalledConnections {
     }
 
     static void watch(ActorSystem<?> system) {
-        StalledConnections own = new StalledConnections(
-                task -> system.scheduler().scheduleOnce(ABORT_AFTER, task, system.executionContext()),
-                node -> OutboundStreams.abort(system, node.address(), node.longUid()));
+        StalledConnections own = of(system, node -> true);
         Members.onChange(
                 system,
                 () -> own.onReachable(Members.of(system).reachable().stream()
                         .map(Member::uniqueAddress)
                         .collect(Collectors.toSet())));
+        if (Members.of(system).hasOwnRegion()) {
+            watchVoters(system);
+        }
+    }
+
+    private static StalledConnections of(ActorSystem<?> system, Predicate<UniqueAddress> among) {
+        return new StalledConnections(
+                task -> system.scheduler().scheduleOnce(ABORT_AFTER, task, system.executionContext()), node -> {
+                    if (among.test(node)) {
+                        OutboundStreams.abort(system, node.address(), node.longUid());
+                    }
+                });
+    }
+
+    /** A voter that returns talks to the others before it is a member, and its link may fail again by then. */
+    private static void watchVoters(ActorSystem<?> system) {
+        Predicate<UniqueAddress> isOutside = node ->
+                Members.of(system).cores().stream().map(Member::uniqueAddress).noneMatch(node::equals);
+        StalledConnections own = of(system, isOutside);
+        CoreLog log = CoreLog.get(system);
+        // The silence of a node is no event for a follower.
+        OnDemandTask looking = Periodic.onDemand(system, "joining-voters", LOOK_AGAIN, () -> {
+            log.refresh();
+            return false;
+        });
+        log.onChange(status -> {
+            Set<UniqueAddress> outside = status.fellows().stream()
+                    .map(peer -> new UniqueAddress(
+                            AddressFromURIString.parse(peer.address()),
+                            peer.presence().incarnation()))
+                    .filter(isOutside)
+                    .collect(Collectors.toSet());
+            own.onReachable(outside);
+            if (!outside.isEmpty()) {
+                looking.wake();
+            }
+        });
     }
 
     synchronized void onReachable(Set<UniqueAddress> now) {
