@@ -51,6 +51,13 @@ public final class Home implements Extension {
         return address.filter(home -> home.toString().equals(core)).isPresent();
     }
 
+    /** Whether there is one, and it is in this node's region. */
+    public boolean isNear(Members members) {
+        return address.filter(home ->
+                        members.cores().stream().anyMatch(core -> core.address().equals(home) && members.isNear(core)))
+                .isPresent();
+    }
+
     /** Runs the listener now, when the home changes, and when messages from it may have been lost. It must not block. */
     public void onChange(Runnable listener) {
         listeners.add(listener);

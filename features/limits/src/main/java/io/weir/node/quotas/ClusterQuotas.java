@@ -13,6 +13,7 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Tables;
 import io.weir.node.policystate.HeldCredit;
 import io.weir.node.policystate.LedgerDriver;
+import io.weir.node.quotas.decide.FloorPin;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -270,13 +271,13 @@ public final class ClusterQuotas {
                 .collect(Collectors.toSet());
     }
 
-    private boolean hasNearHome(Members members) {
-        return !members.isCore()
-                && Home.get(scope.system())
-                        .address()
-                        .filter(home -> members.cores().stream()
-                                .anyMatch(core -> core.address().equals(home) && members.isNear(core)))
-                        .isPresent();
+    private FloorPin.Copy nearestCopy(Members members) {
+        if (members.isCore()) {
+            return FloorPin.Copy.OWN;
+        }
+        return !members.hasRegions() || Home.get(scope.system()).isNear(members)
+                ? FloorPin.Copy.NEAR
+                : FloorPin.Copy.FAR;
     }
 
     private QuotaCredit.Counts local() {
@@ -333,7 +334,7 @@ public final class ClusterQuotas {
         public void step(boolean stopping) {
             Members members = scope.members();
             note(members);
-            ledger.onHome(!members.isCore(), !members.hasRegions() || hasNearHome(members), System.nanoTime());
+            ledger.onHome(nearestCopy(members), System.nanoTime());
             ledger.nextLookup(local(), System.nanoTime()).ifPresent(ClusterQuotas.this::lookUp);
             // Whether the others are reachable is only known to a member.
             if (members.isServing() || stopping) {

@@ -2,6 +2,7 @@ package io.weir.node.quotas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.quotas.decide.FloorPin;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -148,6 +149,22 @@ final class QuotaRegionsSimulationTest {
     }
 
     @Test
+    void anEdgeNodeKeepsItsCreditIfItsHomeWasNotRemovedAndHasNotCaughtUp() {
+        World world = new World(Seeds.ofCommit(), 10, 1_000_000, 0.03);
+        world.pass(90);
+        world.cut(0);
+        world.pass(10);
+        world.behind = 0;
+        world.removed = false;
+        world.scheduler.after(2_000 * MS, world::heal);
+        world.scheduler.after(6_000 * MS, () -> world.cut(0));
+        world.load(node -> node.region == 0 && !node.core, 5, 30, () -> 1 + world.random.nextInt(1_000));
+
+        assertThat(world.undecided).isZero();
+        assertThat(world.total()).isEqualTo(150);
+    }
+
+    @Test
     void neverExceedsTheQuotaWhileALinkComesAndGoes() {
         Seeds.ofCommit(Scale.of(4, 100)).forEach(seed -> {
             World world = flapping(seed, 1_000, 0.1);
@@ -250,8 +267,11 @@ final class QuotaRegionsSimulationTest {
         double rejectedShare;
         boolean copiesAway;
 
-        /** The region whose core node has not caught up since a cut. Its edge nodes have a home elsewhere. */
+        /** The region whose core node has not caught up since a cut. */
         int behind = -1;
+
+        /** Whether that node was removed, so that its edge nodes have a home elsewhere. */
+        boolean removed = true;
 
         int isolated = -1;
         long serial;
@@ -427,7 +447,9 @@ final class QuotaRegionsSimulationTest {
             }
 
             void advance() {
-                ledger.onHome(!core, region != behind, scheduler.now());
+                ledger.onHome(
+                        core ? FloorPin.Copy.OWN : region == behind && removed ? FloorPin.Copy.FAR : FloorPin.Copy.NEAR,
+                        scheduler.now());
                 ledger.nextLookup(this, scheduler.now()).ifPresent(lookup -> after(MS, () -> lookUp(lookup)));
                 ledger.next(this, running.size(), scheduler.now(), 0)
                         .ifPresent(step -> links.call(region, () -> {
@@ -448,7 +470,7 @@ final class QuotaRegionsSimulationTest {
             void lookUp(QuotaLedger.Lookup lookup) {
                 if (copiesAway) {
                     after(5_000 * MS, () -> ledger.onLookup(-1, Map.of()));
-                } else if (applied[region] >= lookup.index() && (region != behind || region == isolated)) {
+                } else if (applied[region] >= lookup.index() && (region != behind || !removed || region == isolated)) {
                     select(lookup, applied[region]).run();
                 } else {
                     links.call(region, () -> select(lookup, log.index));

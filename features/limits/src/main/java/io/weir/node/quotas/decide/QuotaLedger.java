@@ -62,21 +62,20 @@ public final class QuotaLedger {
     private static final int MAX_FAILURES = 2;
 
     /** With regions, the same for lookups, which fail after 5 s. Together they last as long as a request may wait for one. */
-    private static final int MAX_REGIONAL_LOOKUPS = 5;
+    private static final long MAX_REGIONAL_LOOKUPS = (MAX_WAIT_NANOS + RegionLoss.REJOIN_NANOS) / (5_000 * MILLIS) + 1;
 
     /** Bounds the memory of a node that cannot report. */
     private static final int MAX_UNREPORTED = 200_000;
 
     private static final int MAX_OBSERVED = 50_000;
 
-    /** After a cut, a core node that is not back by then is no longer waited for. */
-    private static final long MAX_PINNED_NANOS = 60_000 * MILLIS;
-
     /** For each member, the most by which a node delays its next attempt to raise standing credit. Only one of a race succeeds. */
     private static final long BACKOFF_NANOS = 400 * MILLIS;
 
     public final QuotaCredit credit = new QuotaCredit();
     public final QuotaRefunds refunds = new QuotaRefunds();
+
+    private final FloorPin pin = new FloorPin();
 
     /** Earlier runs of this process whose credit the log may still have. */
     private final Set<Long> formerRuns = new HashSet<>();
@@ -95,18 +94,6 @@ public final class QuotaLedger {
 
     /** How far the nearest copy of the counts is known to be: this node's own, or that of its home. */
     private long copyIndex;
-
-    /**
-     * The floor stays where the region's core node has left the log, so that its copy is of use if the link fails again before it has
-     * caught up. The view then keeps the counts of all writes since, and this node takes no more credit and replies to no recall.
-     */
-    private boolean pinned;
-
-    /** A core node of the region has been its home in a recent isolation. */
-    private boolean sheltered;
-
-    /** When the last isolation ended. */
-    private OptionalLong returnedNanos = OptionalLong.empty();
 
     /** The index of a recall that this node has not replied to; otherwise 0. */
     private long recalledIndex;
@@ -243,36 +230,26 @@ public final class QuotaLedger {
         if (isolated && !isIsolated && isStretched()) {
             // The step under way has had no chance so far.
             stepNanos = nowNanos;
-            returnedNanos = OptionalLong.of(nowNanos);
             failures = Math.min(failures, 1);
         }
         isolated = isIsolated;
         watch(nowNanos);
     }
 
-    /**
-     * Call before each step.
-     *
-     * @param edge whether this node has no copy of its own
-     * @param near whether its home is in its region
-     */
-    public void onHome(boolean edge, boolean near, long nowNanos) {
-        if (isolated) {
-            sheltered |= near;
-        } else if (hasPassed(returnedNanos, MAX_PINNED_NANOS, nowNanos)
-                || credit.view().recent().size() >= 2 * MAX_UNREPORTED) {
-            sheltered = false;
-        }
-        boolean pins = edge
-                && regions
-                && sheltered
-                && (isolated || !near)
-                && accounts.stream().anyMatch(account -> account.isStanding() && account.credit > 0);
-        if (pinned && !pins) {
+    /** Call before each step. */
+    public void onHome(FloorPin.Copy copy, long nowNanos) {
+        boolean was = pin.holds();
+        pin.update(
+                copy,
+                isolated,
+                regions
+                        && (isolated || credit.view().recent().size() < 2 * MAX_UNREPORTED)
+                        && accounts.stream().anyMatch(account -> account.isStanding() && account.credit > 0),
+                nowNanos);
+        if (was && !pin.holds()) {
             forgetCounts(0);
             watch(nowNanos);
         }
-        pinned = pins;
     }
 
     /** Reads the grants, and goes on doing so for a while if credit is lost or missing. */
@@ -503,7 +480,7 @@ public final class QuotaLedger {
                 && refunds.isEmpty()
                 && !unconfirmed
                 && !outdated
-                && (isolated || !pinned)
+                && (isolated || !pin.holds())
                 && !recalls
                 && recalledIndex == 0
                 && credit.view().recent().isEmpty()
@@ -543,8 +520,9 @@ public final class QuotaLedger {
                 .map(waiter -> waiter.key)
                 .distinct()
                 .toList();
-        boolean probes =
-                lookupFailures > 0 || copyIndex < view.recentIndex() && local.index() < 0 && !isolated && !pinned;
+        boolean probes = lookupFailures > 0
+                || pin.awaitsCopy()
+                || copyIndex < view.recentIndex() && local.index() < 0 && !isolated && !pin.holds();
         if (keys.isEmpty() && probes && nowNanos - lookupNanos >= REPORT_NANOS) {
             // Only to learn whether the copy replies, and its index.
             keys = accounts.stream()
@@ -561,7 +539,7 @@ public final class QuotaLedger {
 
     /** A core node that has started without a majority may have entries that are not final. */
     private void noteCopy(long index) {
-        copyIndex = index < 0 || isolated || pinned ? copyIndex : index;
+        copyIndex = index < 0 || isolated || pin.holds() ? copyIndex : index;
     }
 
     private boolean needsLookup(Waiter waiter) {
@@ -588,6 +566,9 @@ public final class QuotaLedger {
         View view = credit.view();
         if (index >= Math.max(view.floor(), view.recentIndex()) && view.recent().size() < MAX_UNREPORTED) {
             view.recent().putAll(counts);
+        }
+        if (index >= view.recentIndex()) {
+            pin.onCurrentCopy();
         }
         Counts copy = new Copied(index, counts);
         for (Waiter waiter : List.copyOf(waiters)) {
@@ -631,13 +612,14 @@ public final class QuotaLedger {
         for (QuotaAccount account : accounts) {
             account.holders = QuotaShares.holders(account, members);
             long share = wanted(account, members, nowNanos, nowMillis);
-            wanted.put(account, pinned || backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
+            wanted.put(
+                    account, pin.holds() || backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
         }
         Map<QuotaAccount, Long> credits = QuotaShares.credits(known, run, wanted);
         View view = credit.view();
         // The link may fail during this write. The floor must then be one that the nearest copy has.
         long latest = isStretched() ? Math.max(copyIndex, recalledIndex) : view.recentIndex();
-        long seen = pinned ? view.floor() : Math.max(local.index(), Math.max(view.floor(), latest));
+        long seen = pin.holds() ? view.floor() : Math.max(local.index(), Math.max(view.floor(), latest));
         QuotaGrants planned = known.with(run, QuotaShares.holding(seen, credits));
         List<Waiter> unknown = waiters.stream()
                 .filter(waiter -> !isStretched() && !waiter.peeked && waiter.key.account().credit > 0)
@@ -691,7 +673,8 @@ public final class QuotaLedger {
                 || credit.isUrgent()
                 || !formerRuns.isEmpty()
                 || recalls && hasPassed(recallNanos, HEARTBEAT_NANOS, nowNanos)
-                || (!unreported.isEmpty() || recalledIndex > 0 && !pinned || unconfirmed) && silence >= REPORT_NANOS
+                || (!unreported.isEmpty() || recalledIndex > 0 && !pin.holds() || unconfirmed)
+                        && silence >= REPORT_NANOS
                 || holds && beats && silence >= HEARTBEAT_NANOS;
     }
 
@@ -789,7 +772,7 @@ public final class QuotaLedger {
             recalls = false;
             recallNanos = OptionalLong.of(nowNanos);
         }
-        recalledIndex = pinned ? recalledIndex : 0;
+        recalledIndex = pin.holds() ? recalledIndex : 0;
         unconfirmed = false;
         return new Write(
                 run,
@@ -849,7 +832,7 @@ public final class QuotaLedger {
         }
         // Others have not left room for new credit, or for a higher threshold, before this index.
         boolean gains = write.version.isPresent()
-                || !pinned
+                || !pin.holds()
                         && write.credits.keySet().stream()
                                 .anyMatch(
                                         account -> account.credit > 0 && account.threshold < after.threshold(account));
@@ -857,13 +840,13 @@ public final class QuotaLedger {
         long floor = gains
                 ? index
                 : Math.min(index, Math.max(credit.view().floor(), credit.view().recentIndex()));
-        if (pinned && !gains && index >= credit.view().recentIndex()) {
+        if (pin.holds() && !gains && index >= credit.view().recentIndex()) {
             floor = credit.view().floor();
             credit.view().recent().forEach(recent::putIfAbsent);
         }
         copyIndex = Math.min(copyIndex, index);
         credit.setView(new View(floor, index, recent));
-        if (gains || !pinned) {
+        if (gains || !pin.holds()) {
             write.credits.keySet().forEach(account -> account.threshold = after.threshold(account));
         }
         write.claims.subList(0, write.reports).forEach(claim -> credit.release(claim.key.id(), claim.amount));
