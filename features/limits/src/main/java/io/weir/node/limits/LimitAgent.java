@@ -91,8 +91,11 @@ final class LimitAgent {
                 ? null
                 : new RegionOwner(
                         self, node, IntStream.range(0, BucketKey.PARTITIONS).toArray(), outbox::send, now);
-        while (region != null && !circle.successor.regionBuckets.isEmpty()) {
-            region.inherit(circle.successor.regionBuckets.remove());
+        if (region != null) {
+            region.expect(circle.successor.neighbours);
+            while (!circle.successor.regionBuckets.isEmpty()) {
+                region.inherit(circle.successor.regionBuckets.remove());
+            }
         }
         this.timer = Periodic.onDemand(context, "limits", Duration.ofNanos(LimitNode.BUSY_NANOS), Own.TICK);
         setMembers();
@@ -123,7 +126,12 @@ final class LimitAgent {
     }
 
     private void resign() {
-        if (region != null) {
+        if (region != null && !region.hasResigned()) {
+            // Other core nodes return as new members too.
+            Set<String> cores = Members.ids(Members.of(system).cores());
+            circle.successor.neighbours = region.neighbours().stream()
+                    .filter(id -> !cores.contains(id))
+                    .collect(Collectors.toSet());
             circle.successor.regionBuckets.addAll(region.resign(now));
         }
     }

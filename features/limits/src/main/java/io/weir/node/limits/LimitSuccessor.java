@@ -2,6 +2,7 @@ package io.weir.node.limits;
 
 import io.weir.node.limits.decide.RegionOwner;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ final class LimitSuccessor {
 
     /** The buckets of the region, if the removed member has owned them. */
     final Queue<RegionOwner.Stopped> regionBuckets = new ConcurrentLinkedQueue<>();
+
+    /** See {@link RegionOwner#neighbours}. */
+    volatile Set<String> neighbours = Set.of();
 
     /** Call when the node is a member. */
     void set(ClusterLimits next) {

@@ -22,6 +22,9 @@ public final class RegionOwner {
     /** An owner that vanishes may still run. After a cut, the edge nodes of a region return to the cluster one by one. */
     private static final long REMOVAL_MARGIN_NANOS = 2_000_000_000L;
 
+    /** Time for the edge nodes to find a core node that has started alone. */
+    private static final long REUNION_NANOS = 5_000_000_000L;
+
     /**
      * The members of the region.
      *
@@ -46,6 +49,11 @@ public final class RegionOwner {
     private View view = new View(List.of(), Set.of(), Set.of(), Set.of(), Set.of());
     private String head = "";
     private boolean wanted;
+
+    /** See {@link #expect}. */
+    private final Set<String> expected = new HashSet<>();
+
+    private long joinedNanos;
 
     /** 0 while this node owns nothing. */
     private long incarnation;
@@ -78,6 +86,20 @@ public final class RegionOwner {
         wanted = true;
     }
 
+    /** For a node that joins again. Its former {@link #neighbours} may still own the buckets, so it waits a while for them to appear. */
+    public void expect(Set<String> members) {
+        expected.addAll(members);
+    }
+
+    /** The other members that go on when this one ends. */
+    public Set<String> neighbours() {
+        Set<String> all = new HashSet<>(view.ranked().isEmpty() ? expected : view.ranked());
+        all.removeAll(view.unreachable());
+        all.removeAll(resigned);
+        all.remove(self);
+        return all;
+    }
+
     public void members(View current, long nowNanos) {
         if (view.ranked().contains(highestOwner)
                 && !current.ranked().contains(highestOwner)
@@ -85,6 +107,8 @@ public final class RegionOwner {
                 && !resigned.contains(highestOwner)) {
             dueNanos = nowNanos + REMOVAL_MARGIN_NANOS;
         }
+        joinedNanos = view.ranked().isEmpty() ? nowNanos : joinedNanos;
+        current.ranked().forEach(expected::remove);
         view = current;
         yielded.retainAll(current.ranked());
         yielded.removeAll(current.unreachable());
@@ -195,6 +219,10 @@ public final class RegionOwner {
         network.accept(member, new TakeoverMessage.Yielded(highestExcept(member), resigned.contains(self)));
     }
 
+    public boolean hasResigned() {
+        return resigned.contains(self);
+    }
+
     /** This member ends. Returns its buckets, for the member as which the node may join again. */
     public List<Stopped> resign(long nowNanos) {
         if (!resigned.add(self) || !wanted) {
@@ -245,7 +273,7 @@ public final class RegionOwner {
 
     /** Call before {@link LimitNode#send}. Members that appear later must yield too, because they may have followed another head. */
     public void proceed(long nowNanos) {
-        if (!isTakingOver()) {
+        if (!isTakingOver() || !expected.isEmpty() && nowNanos - joinedNanos < REUNION_NANOS) {
             return;
         }
         if (nowNanos - dueNanos >= 0) {

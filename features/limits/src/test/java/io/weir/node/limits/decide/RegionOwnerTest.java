@@ -1,6 +1,7 @@
 package io.weir.node.limits.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.weir.config.model.Policy;
 import io.weir.node.state.decide.KeyCapacity;
@@ -14,6 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Views that differ, which the simulation's cluster does not have for long. Messages arrive at once. */
 class RegionOwnerTest {
@@ -92,6 +95,41 @@ class RegionOwnerTest {
         before.region.resign(now).forEach(after.region::inherit);
         pass(1000);
         assertThat(after.request(600)).isBetween(400, 402);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatStartsAloneWaitsForTheNeighbourThatHasItsBuckets(boolean appears) {
+        Node before = new Node("before").sees("before", "edge");
+        Node edge = new Node("edge").sees("before", "edge");
+        pass(1000);
+        assertThat(before.request(600)).isEqualTo(600);
+        Node after = new Node("after").sees("after");
+        after.region.expect(before.region.neighbours());
+        before.region.resign(now).forEach(after.region::inherit);
+        nodes.remove("before");
+        pass(2000);
+        assertThat(edge.request(300)).isEqualTo(300);
+        assertThat(after.request(300)).isZero();
+
+        if (appears) {
+            after.sees("after", "edge");
+            edge.sees("after", "edge");
+        }
+        pass(appears ? 2000 : 4000);
+        assertThat(after.request(300)).isCloseTo(appears ? 100 : 300, within(6));
+    }
+
+    @Test
+    void aLaterHeadDoesNotWaitForFormerNeighbours() {
+        Node core = new Node("core").sees("core", "edge");
+        Node edge = new Node("edge");
+        edge.region.expect(Set.of("gone"));
+        edge.sees("core", "edge");
+        pass(6000);
+        core.region.resign(now);
+        pass(500);
+        assertThat(edge.limits.owned()).isOne();
     }
 
     @Test
