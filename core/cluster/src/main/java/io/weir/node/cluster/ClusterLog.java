@@ -429,6 +429,7 @@ public final class ClusterLog implements Extension {
     public void startAlone() {
         if (Members.of(system()).isCore()) {
             client.distrust(); // it has the last snapshot
+            client.repeat(); // its pauses have grown while nobody replied
         }
         attachment().startsAlone = true;
         checkConnection();
@@ -537,7 +538,8 @@ public final class ClusterLog implements Extension {
         if (attempt != ofAttempt || present.ended || present.first.isDone()) {
             return;
         }
-        if (position().history().exists() && !client.isBehind()) {
+        // It may have heard of later changes before the link failed. They will not arrive.
+        if (client.hasCopy()) {
             present.first.complete(null);
         } else {
             client.sync();

@@ -6,7 +6,8 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
-import java.time.Duration;
+import io.weir.node.membership.LoneStartPlan.Contact;
+import io.weir.node.membership.LoneStartPlan.Progress;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -22,96 +23,66 @@ import org.slf4j.LoggerFactory;
 final class LoneStart {
     private static final Logger LOG = LoggerFactory.getLogger(LoneStart.class);
 
-    /** For a node that has lost its link again while it joined. It holds its requests meanwhile. */
-    private static final Duration WHILE_HOLDING = Duration.ofSeconds(8);
-
     private final ActorSystem<?> system;
     private final Consumer<LogStatus> joining;
-    private final Duration after;
-    private long ledNanos = System.nanoTime();
-    private State state = State.SEARCHING;
-
-    private enum State {
-        SEARCHING,
-        READING,
-        ALONE,
-        ENDING,
-        /** It has joined the others, and is catching up. */
-        JOINED,
-        /** It has caught up with them, or has no state to start with. */
-        NEVER
-    }
+    private final LoneStartPlan plan;
 
     /** @param joining gets each status, unless the node starts alone */
     LoneStart(ActorSystem<?> system, Consumer<LogStatus> joining) {
         this.system = system;
         this.joining = joining;
-        after = NodeScope.of(system).hasRejoined()
-                ? WHILE_HOLDING
-                : system.settings().config().getDuration("pekko.cluster.weir.start-alone-after");
+        NodeScope scope = NodeScope.of(system);
+        plan = scope.keep(LoneStartPlan.class, LoneStartPlan::new);
+        plan.begin(
+                scope.hasRejoined(),
+                system.settings().config().getDuration("pekko.cluster.weir.start-alone-after"),
+                System.nanoTime());
     }
 
     void onStatus(LogStatus status) {
-        if (state == State.SEARCHING) {
-            search(status);
-        } else if (state == State.JOINED) {
-            awaitCatchUp(status);
-        }
-        if (state == State.SEARCHING || state == State.JOINED || state == State.NEVER) {
-            joining.accept(status);
-        } else if (state == State.ALONE
-                && (LogJoin.isLed(status) || !status.votes())
-                && Members.of(system).isUp()) {
-            state = State.ENDING;
-            LOG.info("this node reaches a majority of the voters, and joins them");
-            Membership.startOver(system);
-        }
-    }
-
-    private void search(LogStatus status) {
-        long now = System.nanoTime();
-        if (!Members.of(system).all().isEmpty()) {
-            state = State.JOINED;
-            ledNanos = now;
-        } else if (LogJoin.isLed(status)) {
-            ledNanos = now;
-        } else if (now - ledNanos > after.toNanos() && mayStart(status)) {
-            state = State.READING;
-            CoreLog.get(system).startAlone().thenAccept(this::onRead);
+        switch (plan.next(contact(status), progress(status), System.nanoTime())) {
+            case JOIN -> joining.accept(status);
+            case START_ALONE -> CoreLog.get(system).startAlone().thenAccept(this::onRead);
+            case RETURN -> {
+                LOG.info("this node reaches a majority of the voters, and joins them");
+                Membership.startOver(system);
+            }
+            case RETREAT -> {
+                LOG.warn("this node was cut off before it had caught up, and starts over");
+                Membership.startOver(system);
+            }
+            case WAIT -> {}
         }
     }
 
-    /** A member that is cut off before it has caught up could serve nothing until the link returns. */
-    private void awaitCatchUp(LogStatus status) {
-        long now = System.nanoTime();
+    private static Contact contact(LogStatus status) {
+        if (LogJoin.isLed(status)) {
+            return Contact.LED;
+        }
+        if (!status.votes()) {
+            return Contact.NO_SEAT;
+        }
+        long alive = status.voters().stream().filter(LogStatus.Voting::alive).count();
+        return status.self().phase() == Peer.Phase.RUNNING
+                        && LogJoin.obstacle(status).isEmpty()
+                        && alive * 2 <= status.voters().size()
+                ? Contact.CUT_OFF
+                : Contact.UNDECIDED;
+    }
+
+    private Progress progress(LogStatus status) {
         if (ClusterLog.get(system).whenCaughtUp().toCompletableFuture().isDone()) {
-            state = State.NEVER;
-        } else if (LogJoin.isLed(status)) {
-            ledNanos = now;
-        } else if (now - ledNanos > after.toNanos()
-                && mayStart(status)
-                && Members.of(system).isCutOffRegion()) {
-            state = State.ENDING;
-            LOG.warn("this node was cut off before it had caught up, and starts over");
-            Membership.startOver(system);
+            return status.self().presence().listens() ? Progress.SERVING : Progress.CAUGHT_UP;
         }
-    }
-
-    /** A majority that is there is about to elect a leader. */
-    private static boolean mayStart(LogStatus status) {
-        return status.votes()
-                && status.self().phase() == Peer.Phase.RUNNING
-                && LogJoin.obstacle(status).isEmpty()
-                && status.voters().stream().filter(LogStatus.Voting::alive).count() * 2
-                        <= status.voters().size();
+        Members members = Members.of(system);
+        return members.isUp() ? Progress.UP : members.all().isEmpty() ? Progress.SEARCHING : Progress.JOINED;
     }
 
     private void onRead(boolean intact) {
-        state = intact ? State.ALONE : State.NEVER;
+        plan.onRead(intact, System.nanoTime());
         if (intact) {
             LOG.warn(
-                    "no majority of the voters has replied for {} s. This node starts with the state on its disk, which may lack changes and revocations, and gets no new credit for quotas and budgets",
-                    after.toSeconds());
+                    "no majority of the voters replies. This node starts with the state on its disk, which may lack changes and revocations, and gets no new credit for quotas and budgets");
             Cluster.get(system).manager().tell(Join.create(system.address()));
         }
     }

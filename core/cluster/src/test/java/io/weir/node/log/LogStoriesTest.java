@@ -98,8 +98,14 @@ class LogStoriesTest {
             world.run(LONG_MILLIS);
             assertThat(alone.server().serveStored(applied)).isTrue();
             assertThat(alone.run().tables().orElseThrow().position()).isEqualTo(applied);
+            // It has heard of a later change, which does not arrive.
+            alone.run().client.await(new Position(applied.history(), applied.index() + 1), Duration.ofHours(1));
             alone.run().client.distrust();
-            await(world, () -> !alone.run().client.isBehind());
+            await(
+                    world,
+                    () -> alone.run().client.isProvisional()
+                            && alone.run().client.hasCopy());
+            assertThat(alone.run().client.isBehind()).isTrue();
             world.checks.hasAll(alone.run());
             assertThat(alone.run().copy).containsKey("unfinished");
             assertThat(writes(world, other)).isTrue();

@@ -175,6 +175,11 @@ public final class LogClient {
         return behind;
     }
 
+    /** On the loop. Whether the copy is complete as of some position, even if it {@link #isBehind}. */
+    public boolean hasCopy() {
+        return position.history().exists() && wanted != Wanted.WHOLE_ONLY;
+    }
+
     /** Completes when the listener has the existing entries. */
     public CompletableFuture<Void> subscribe(String set, Listener listener) {
         return onLoop(done -> {
