@@ -115,6 +115,7 @@ class RegionsBench {
         private final SlowLink link;
         private final ProcessCluster cluster;
         private final List<String> notes = new ArrayList<>();
+        private final List<Long> firstRejections = new ArrayList<>();
         private long excess;
         private long failedElsewhere;
 
@@ -285,6 +286,8 @@ class RegionsBench {
                         + " ms");
                 worst = Math.max(worst, (double) Math.max(median(signUps), median(revocations)) / ROUND_TRIP.toNanos());
             }
+            note("the first 401 for an unknown key takes " + median(firstRejections) / 1_000_000
+                    + " ms on the slowest node");
             return worst;
         }
 
@@ -295,6 +298,17 @@ class RegionsBench {
         /** From the start of the call until the last node has first admitted or rejected the customer. */
         private long nanosUntil(boolean admitted, int customer, Runnable change) throws InterruptedException {
             Load probes = new Load(1, 10, get("/key", customer));
+            if (admitted) {
+                // The first 401 for an unknown key waits for the owner of the failure limit. Its probe would see
+                // nothing meanwhile.
+                Await.until(() -> "a response of each node", () -> probes.answers.stream()
+                        .noneMatch(Queue::isEmpty));
+                firstRejections.add(probes.answers.stream()
+                        .map(Queue::element)
+                        .mapToLong(first -> first.receivedNanos() - first.sentNanos())
+                        .max()
+                        .orElseThrow());
+            }
             long begun = System.nanoTime();
             change.run();
             long last = begun;
