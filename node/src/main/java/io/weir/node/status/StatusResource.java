@@ -8,6 +8,7 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminStreams;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.cluster.Members;
 import io.weir.node.feature.StatusChecks;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.FormerRoutes;
@@ -79,9 +80,6 @@ public final class StatusResource implements AdminExtension {
         this.nodes = nodes;
         this.ofModules = ofModules;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
-        checks.put("endpoints", new Part<>(() -> usage.stored(
-                        recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT, Dimension.REGION))
-                .thenApply(report -> EndpointFindings.of(report, health.endpoints()))));
         checks.put("routes", new Part<>(() -> usage.stored(recent(clock.instant(), Dimension.ROUTE, Dimension.OUTCOME))
                 .thenApply(report -> RevisionFindings.ofUnrouted(report, former.get()))));
     }
@@ -89,6 +87,12 @@ public final class StatusResource implements AdminExtension {
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         Part<ClusterReport> cluster = new Part<>(nodes::report);
+        // A core node of release 0.4.0 cannot read a query by region.
+        checks.put("endpoints", new Part<>(() -> usage.stored(
+                        Members.of(system).hasRegions()
+                                ? recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT, Dimension.REGION)
+                                : recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT))
+                .thenApply(report -> EndpointFindings.of(report, health.endpoints()))));
         checks.put("history", new Part<>(() -> history(ports.config())
                 .thenApply(all -> RevisionFindings.ofRollback(all, clock.instant()).stream()
                         .toList())));
