@@ -20,7 +20,7 @@ public final class ReachReader {
         return fields.about(
                         "With `region`, each [region](operate/regions.md) has " + own
                                 + ". With `gateway`, all nodes decide together.",
-                        "`defaults.scope`")
+                        "as `defaults.scope`")
                 .value("scope", TYPE)
                 .orElse(inherited);
     }

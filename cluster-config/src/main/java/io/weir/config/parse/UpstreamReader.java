@@ -124,7 +124,7 @@ final class UpstreamReader {
                 PathHandlingReader.read(
                         fields.about(
                                 "Which [spellings of a path](reference/paths.md) this backend treats as equal.",
-                                "`defaults.paths`"),
+                                "as `defaults.paths`"),
                         true),
                 fields.about(
                                 "The `Host` that backends get: that of the `client`, that of the"
@@ -217,7 +217,7 @@ final class UpstreamReader {
                 fields.about(
                         "The port of this endpoint's [probes](reference/health.md), as for"
                                 + " several databases on one host. It needs `health.active.port`.",
-                        "`health.active.port`"),
+                        "as `health.active.port`"),
                 "probe-port");
         fields.reserved("metadata")
                 .elsewhere("sni", "tls.server-name of the upstream")
