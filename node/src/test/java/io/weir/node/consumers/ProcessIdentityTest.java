@@ -109,6 +109,7 @@ class ProcessIdentityTest {
 
         assertThat(status("/ping", "Authorization: Bearer " + token)).isEqualTo(200);
         assertThat(used()).isEqualTo(2);
+        awaitRecorded(6);
         // This report also brings the usage up to date from which the next one selects its consumers.
         assertThat(requests("acme")).isEqualTo(6);
         assertThat(get("/v1/limits/consumers").at("/limits/0/limit/quota/used").asInt())
@@ -140,6 +141,7 @@ class ProcessIdentityTest {
         weir(0, "limit reset calls acme --yes");
         assertThat(chat("acme")).isEqualTo(200);
         awaitBudget("acme", "amount 10.00, added 0.00, spent 3.00");
+        awaitRecorded(4);
     }
 
     private void reportBothApart() {
@@ -254,6 +256,11 @@ class ProcessIdentityTest {
 
     private int used() {
         return get("/v1/limits?policy=calls&key=acme").at("/quota/used").asInt(-1);
+    }
+
+    /** A request is recorded after its response is sent. */
+    private void awaitRecorded(int count) {
+        Await.until(() -> count + " requests of acme are recorded", () -> requests("acme") >= count);
     }
 
     private int requests(String consumer) {

@@ -81,10 +81,12 @@ class RemovedRevisionsTest {
                 gateway.change(document(backend, "name-" + i));
                 assertThat(client.get("/", "X-Key: secret\r\n").status()).isEqualTo(200);
                 if (i % 50 == 0) {
+                    gateway.awaitLoops();
                     gateway.snapshots().forgetRemoved(consumer -> false, () -> {});
                     Await.until(() -> "one connection", () -> backend.open() == 1);
                 }
             }
+            gateway.awaitLoops();
             assertThat(telemetry.metricsText(false))
                     .contains("route=\"name-" + names + "\"", "route=\"name-" + (names - 1) + "\"")
                     .doesNotContain("(other)", "\"name-1\"");

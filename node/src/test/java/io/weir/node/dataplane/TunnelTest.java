@@ -291,7 +291,7 @@ final class TunnelTest {
             assertThat(client.bytes(5)).isEqualTo(frame.substring(0, 5));
             CompletableFuture<Void> drained =
                     gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
-            everyLoopHasBeenTold(gateway);
+            gateway.awaitLoops();
             half.countDown();
             assertThat(client.bytes(frame.length() - 5)).isEqualTo(frame.substring(5));
             assertThat(client.frame().code()).isEqualTo(1001);
@@ -304,12 +304,6 @@ final class TunnelTest {
             drained.join();
             allIsOver(gateway, backend);
         }
-    }
-
-    private static void everyLoopHasBeenTold(TestGateway gateway) {
-        CompletableFuture<Object> answered = new CompletableFuture<>();
-        gateway.plane().collect(answered::complete);
-        answered.join();
     }
 
     /** The two say goodbye themselves: then there is nothing to add. */
@@ -325,7 +319,7 @@ final class TunnelTest {
             assertThat(client.frame().code()).isEqualTo(1000);
             CompletableFuture<Void> drained =
                     gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
-            everyLoopHasBeenTold(gateway);
+            gateway.awaitLoops();
             client.send(Frames.masked(Frames.CLOSE, Frames.code(1000)));
             assertThat(client.isAtItsEnd()).isTrue();
             client.endOutput();

@@ -156,6 +156,9 @@ class ProcessExplainTest {
         get(1, "/shop/b;s=hidden?key=of-acme");
         get(1, "/shop/c?key=of-beta");
         get(1, "/shop/d", "X-Canary: 1");
+        Await.result(log -> "all four are recorded: " + log, () -> cluster.get(0, "/v1/logs"), log -> Stream.of(
+                        "/shop/a", "/shop/b", "/shop/c", "/shop/d")
+                .allMatch(log::contains));
         assertThat(whatIf(document).changes()).isEmpty();
 
         WhatIfReport report = whatIf(document.replace("2/d", "9/h")

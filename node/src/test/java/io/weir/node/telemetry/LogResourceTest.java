@@ -115,7 +115,7 @@ class LogResourceTest {
         try (WireClient client = gateway.client()) {
             client.get(path, headers);
         }
-        gateway.observations(); // runs on the loop, so the request has been recorded
+        gateway.awaitLoops();
     }
 
     private List<ObjectNode> rows(String query) throws Exception {

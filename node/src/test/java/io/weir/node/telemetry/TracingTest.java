@@ -84,7 +84,9 @@ class TracingTest {
     private record Node(Telemetry telemetry, TestGateway gateway) {
         WireMessage get(String listener, String path, String headers) {
             try (WireClient client = new WireClient(gateway.address(listener))) {
-                return client.get(path, headers);
+                WireMessage response = client.get(path, headers);
+                gateway.awaitLoops();
+                return response;
             }
         }
     }

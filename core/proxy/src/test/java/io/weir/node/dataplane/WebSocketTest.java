@@ -141,9 +141,7 @@ final class WebSocketTest {
             CompletableFuture<Void> drained = gateway.plane()
                     .drain(Duration.ofSeconds(20), Duration.ofMillis(200))
                     .toCompletableFuture();
-            CompletableFuture<Object> received = new CompletableFuture<>();
-            gateway.plane().collect(received::complete);
-            received.join(); // by every loop
+            gateway.awaitLoops();
             until.countDown();
             assertThat(client.head().status()).isEqualTo(101);
             assertThat(client.frame().code()).isEqualTo(1001);
@@ -160,7 +158,7 @@ final class WebSocketTest {
                 WireClient client = gateway.client()) {
             assertThat(client.send(plainHandshake()).head().status()).isEqualTo(101);
             gateway.plane().drain(Duration.ofHours(1));
-            gateway.observations(); // every loop is draining now
+            gateway.awaitLoops(); // every loop is draining now
             assertThat(client.send(Frames.maskedText("still here")).frame().text())
                     .isEqualTo("still here");
         }

@@ -7,6 +7,7 @@ import io.weir.config.model.HostPort;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.dataplane.DataPlane;
+import io.weir.node.dataplane.LoopBarrier;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.NodeCapacity;
@@ -67,6 +68,8 @@ public final class TestGateway implements AutoCloseable {
     private final BackendTlsCompiler backendTls;
     private final SnapshotCompiler compiler;
     private final DataPlane plane;
+    private final int loops;
+    private volatile boolean closed;
     private long revision;
     private @Nullable Filter first;
 
@@ -137,6 +140,7 @@ public final class TestGateway implements AutoCloseable {
             TrafficRecorder.@Nullable Factory recorders,
             Resources resources) {
         TestKind.WIRE.requireTag();
+        this.loops = loops;
         this.snapshots = snapshots;
         backendTls = new BackendTlsCompiler(tls, Runnable::run);
         compiler = new SnapshotCompiler(
@@ -395,58 +399,80 @@ public final class TestGateway implements AutoCloseable {
         return plane;
     }
 
+    /**
+     * Waits until the loops have finished what they are doing. A loop writes a response before it records the
+     * exchange, so a client can be ahead of it; all readers of records and counts here call this first. What a loop has
+     * yet to notice, such as a client that has left, still needs {@code Await}. Never call on a loop.
+     */
+    public void awaitLoops() {
+        if (!closed) {
+            LoopBarrier.await(plane, loops);
+        }
+    }
+
     /** Also passes ended exchanges to {@code added}, on their loop. */
     public void observe(Consumer<ExchangeRecord> added) {
+        awaitLoops();
         observer = added;
     }
 
     /** Runs {@code action} on the loop whenever it begins a connection to an endpoint. */
     public void onUpstreamOpened(Runnable action) {
+        awaitLoops();
         upstreamOpened = action;
     }
 
     /** Exchanges that are over, as recorders were told. */
     public List<EndedExchange> ended() {
+        awaitLoops();
         return ended;
     }
 
     /** Connections of tcp listeners that are over, as recorders were told. */
     public List<EndedTcp> endedTcp() {
+        awaitLoops();
         return endedTcp;
     }
 
     /** How TLS handshakes of clients ended, as recorders were told. */
     public List<TlsHandshakeOutcome> handshakes() {
+        awaitLoops();
         return handshakes;
     }
 
     /** Why connections were not taken on, as recorders were told. */
     public List<ConnectionRefusal> refusals() {
+        awaitLoops();
         return refusals;
     }
 
     /** The same of those with endpoints. */
     public List<TlsHandshakeOutcome> backendHandshakes() {
+        awaitLoops();
         return backendHandshakes;
     }
 
     /** Open client connections. */
     public int connections() {
+        awaitLoops();
         return connections.get();
     }
 
     /** Connections of clients of HTTP/2, and their streams, that are open. */
     public String http2() {
+        awaitLoops();
         return http2Connections.get() + " connections, " + http2Streams.get() + " streams";
     }
 
     /** Open WebSockets. */
     public int tunnels() {
+        awaitLoops();
         return tunnels.get();
     }
 
     /** Connections to endpoints that are open or opening. */
     public int upstreamConnections() {
+        awaitLoops();
         return upstreamConnections.get();
     }
 
@@ -469,6 +495,7 @@ public final class TestGateway implements AutoCloseable {
 
     @Override
     public void close() {
+        closed = true;
         plane.drain(Duration.ZERO).toCompletableFuture().join();
         plane.stop().toCompletableFuture().join();
     }

@@ -131,6 +131,7 @@ class HttpsTest {
                 client.send("\26\3\1\0\4\1\0\0\0");
                 assertThat(client.toTheEnd()).as("a hello without anything").startsWith("\25\3\3\0\2\2");
             }
+            gateway.awaitLoops();
             gateway.client().close();
             Await.until(
                     () -> "two: " + gateway.handshakes(),
@@ -138,6 +139,7 @@ class HttpsTest {
             try (WireClient client = gateway.client()) {
                 assertThat(client.isAtItsEnd()).as("says nothing for too long").isTrue();
             }
+            gateway.awaitLoops();
             assertThatThrownBy(() -> WireClient.secure(
                             gateway.address("public"), TestCa.root("x").trusting(), "example.com"))
                     .as("the client trusts another authority")
@@ -233,6 +235,7 @@ class HttpsTest {
             assertThat(open)
                     .contains("ALPN protocol: acme-tls/1", "subject=CN = new.example")
                     .doesNotContain("HTTP/1.1");
+            gateway.awaitLoops();
             assertThat(challenge(gateway, "example.com")).contains("alert number 120");
             assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.NO_PROTOCOL);
         }
@@ -253,6 +256,7 @@ class HttpsTest {
                         certificates.ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.to(backend).tls("", "example-com").toString())) {
             assertThatThrownBy(() -> client(gateway)).isInstanceOf(java.io.UncheckedIOException.class);
+            gateway.awaitLoops();
             certificates.put("example-com", CERTIFICATE);
             try (WireClient client = client(gateway)) {
                 assertThat(client.get("/").status()).isEqualTo(200);
