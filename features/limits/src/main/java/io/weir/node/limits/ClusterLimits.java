@@ -349,7 +349,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
         @Override
         public long extraWaitNanos() {
-            return LimitCell.MAX_FAILOVER_WAIT_NANOS;
+            return circle.waiting.failoverNanos;
         }
 
         @Override

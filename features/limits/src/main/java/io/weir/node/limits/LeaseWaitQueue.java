@@ -32,6 +32,12 @@ final class LeaseWaitQueue {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseWaitQueue.class);
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
 
+    /** A link between regions that returns during the removal of an owner delays it, because its silence must be noticed again. */
+    private static final long FLAP_NANOS = 8_000_000_000L;
+
+    /** How long a request may wait for the next owner. */
+    final long failoverNanos;
+
     private final LogThrottle fullLog = new LogThrottle();
     private final NodeLeases nodeLeases;
     private final ConcurrentLinkedQueue<Waiting> newcomers = new ConcurrentLinkedQueue<>();
@@ -43,7 +49,8 @@ final class LeaseWaitQueue {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Waiting(LimitCellTable table, byte[] key, Executor loop, Waiter waiter, long sinceNanos) {}
 
-    LeaseWaitQueue(NodeLeases nodeLeases) {
+    LeaseWaitQueue(NodeLeases nodeLeases, boolean hasRegion) {
+        this.failoverNanos = LimitCell.MAX_FAILOVER_WAIT_NANOS + (hasRegion ? FLAP_NANOS : 0);
         this.nodeLeases = nodeLeases;
     }
 
@@ -99,7 +106,8 @@ final class LeaseWaitQueue {
         }
         while (!queue.isEmpty()) {
             long admission = cell.admit(nowNanos);
-            if (admission == LimitCell.WAIT && nowNanos - queue.element().sinceNanos() < cell.maxWaitNanos(nowNanos)) {
+            if (admission == LimitCell.WAIT
+                    && nowNanos - queue.element().sinceNanos() < cell.maxWaitNanos(failoverNanos, nowNanos)) {
                 nodeLeases.await(cell, 0);
                 return;
             }

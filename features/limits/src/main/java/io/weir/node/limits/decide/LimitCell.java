@@ -164,14 +164,16 @@ public final class LimitCell {
      * How long the oldest waiting request may wait. As many as the limit admits soon wait for the next owner. Requests of
      * a slow limit beyond them are denied at once, since limits on failed logins block a client only after a denial. Control
      * side only.
+     *
+     * @param failoverNanos the wait for the next owner
      */
-    public long maxWaitNanos(long nowNanos) {
+    public long maxWaitNanos(long failoverNanos, long nowNanos) {
         LimitSpec limit = key.limit();
         if (limit.whenOwnerLost() != Policy.WhenOwnerLost.SHARE) {
             return MAX_WAIT_NANOS;
         }
         if (limit.admitsSoon(demand.waiting)) {
-            return MAX_FAILOVER_WAIT_NANOS;
+            return failoverNanos;
         }
         return limit.isSlow() && OwnerWatch.isLost(owner.heard, nodeLeases.times(), nowNanos) ? 0 : MAX_WAIT_NANOS;
     }

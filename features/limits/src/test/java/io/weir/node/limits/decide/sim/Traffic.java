@@ -145,7 +145,8 @@ final class Traffic {
         @Nullable LimitCell cell = node.leases().table(key.limit()).find(key.bytes(), 0, key.bytes().length);
         while (cell != null && !waiting.isEmpty()) {
             long reply = cell.admit(now);
-            if (reply == LimitCell.WAIT && now - waiting.element() < cell.maxWaitNanos(now)) {
+            if (reply == LimitCell.WAIT
+                    && now - waiting.element() < cell.maxWaitNanos(LimitCell.MAX_FAILOVER_WAIT_NANOS, now)) {
                 node.leases().await(cell, 0);
                 return;
             }
