@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Steady traffic and changes on all nodes, whatever their state. No request waits for an earlier one. */
+/** Steady traffic and changes on all nodes, whatever their state. After the start, no request waits for an earlier one. */
 final class Workload {
 
     private static final int TICKS_OF_A_CHANGE = 6;
@@ -22,6 +22,9 @@ final class Workload {
 
     private static final int TICKS_OF_A_NEW_SESSION = 10;
     private static final int TICKS_OF_AN_IDEMPOTENCY_KEY = 4;
+    /** With regions, all features at once would keep the five cold JVMs from their heartbeats for seconds. */
+    private static final int WARM_UP_TICKS = 3;
+
     private static final int CREDIT_KEYS = 100;
     private static final int CALM_KEYS = 20;
 
@@ -40,15 +43,22 @@ final class Workload {
     /** Only sessions whose first request has its cookie. */
     private final List<String> cookies = new CopyOnWriteArrayList<>();
 
-    /** Begins at once. */
+    private boolean warm;
+
+    /** Begins at once. With regions, it sends the first requests one at a time, and returns after them. */
     Workload(Clients clients, Executor threads, long seed, Pace pace, boolean regions) {
         this.regions = regions;
         this.clients = clients;
         this.threads = threads;
         this.random = new Random(seed);
+        int first = regions ? WARM_UP_TICKS : 0;
+        for (int tick = 0; tick < first; tick++) {
+            tick(tick);
+        }
+        warm = true;
         this.ticks = CompletableFuture.runAsync(
                 () -> {
-                    for (int tick = 0; !stopped.get(); tick++) {
+                    for (int tick = first; !stopped.get(); tick++) {
                         tick(tick);
                         pace.awaitTick();
                     }
@@ -138,6 +148,6 @@ final class Workload {
     }
 
     private void send(Runnable request) {
-        sent.add(CompletableFuture.runAsync(request, threads));
+        sent.add(CompletableFuture.runAsync(request, warm ? threads : Runnable::run));
     }
 }
