@@ -150,18 +150,20 @@ final class QuotaRegionsSimulationTest {
 
     @Test
     void anEdgeNodeKeepsItsCreditIfItsHomeWasNotRemovedAndHasNotCaughtUp() {
-        World world = new World(Seeds.ofCommit(), 10, 1_000_000, 0.03);
-        world.pass(90);
-        world.cut(0);
-        world.pass(10);
-        world.behind = 0;
-        world.removed = false;
-        world.scheduler.after(2_000 * MS, world::heal);
-        world.scheduler.after(6_000 * MS, () -> world.cut(0));
-        world.load(node -> node.region == 0 && !node.core, 5, 30, () -> 1 + world.random.nextInt(1_000));
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            World world = new World(seed, 10, 1_000_000, 0.03);
+            world.pass(90);
+            world.cut(0);
+            world.pass(10);
+            world.behind = 0;
+            world.removed = false;
+            world.scheduler.after(2_000 * MS, world::heal);
+            world.scheduler.after(6_000 * MS, () -> world.cut(0));
+            world.load(node -> node.region == 0 && !node.core, 5, 30, () -> 1 + world.random.nextInt(1_000));
 
-        assertThat(world.undecided).isZero();
-        assertThat(world.total()).isEqualTo(150);
+            assertThat(world.undecided).isZero();
+            assertThat(world.total()).isEqualTo(150);
+        });
     }
 
     @Test
