@@ -8,7 +8,7 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminStreams;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.cluster.Members;
+import io.weir.node.cluster.ClusterView;
 import io.weir.node.feature.StatusChecks;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.FormerRoutes;
@@ -87,12 +87,7 @@ public final class StatusResource implements AdminExtension {
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         Part<ClusterReport> cluster = new Part<>(nodes::report);
-        // A core node of release 0.4.0 cannot read a query by region.
-        checks.put("endpoints", new Part<>(() -> usage.stored(
-                        Members.of(system).hasRegions()
-                                ? recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT, Dimension.REGION)
-                                : recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT))
-                .thenApply(report -> EndpointFindings.of(report, health.endpoints()))));
+        checks.put("endpoints", new Part<>(() -> troubledEndpoints(ports.cluster())));
         checks.put("history", new Part<>(() -> history(ports.config())
                 .thenApply(all -> RevisionFindings.ofRollback(all, clock.instant()).stream()
                         .toList())));
@@ -163,6 +158,15 @@ public final class StatusResource implements AdminExtension {
                 Stream.<Part<?>>concat(Stream.of(cluster, lastMinute, rollouts), checks.values().stream())
                         .map(part -> part.refresh(maxAge))
                         .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A core node of release 0.4.0 has no region, and cannot read a query by region. */
+    private CompletionStage<List<Finding>> troubledEndpoints(ClusterView view) {
+        ClusterUsage.Query query =
+                view.members().stream().anyMatch(member -> member.region().isEmpty())
+                        ? recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT)
+                        : recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT, Dimension.REGION);
+        return usage.stored(query).thenApply(report -> EndpointFindings.of(report, health.endpoints()));
     }
 
     private StatusReport report(AdminServices ports, Part<ClusterReport> cluster) {
