@@ -8,8 +8,10 @@
   <description>What a gateway could do without. The list in node registers them</description>
   <modules>
     <module>auth</module>
+    <module>bans</module>
     <module>cache</module>
     <module>certificates</module>
+    <module>geo</module>
     <module>graphql</module>
     <module>grpc</module>
     <module>http</module>
@@ -21,6 +23,7 @@
     <module>transform</module>
     <module>upstreams</module>
     <module>validate</module>
+    <module>waf</module>
   </modules>
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-policy-api</artifactId><version>${project.version}</version></dependency>

@@ -21,6 +21,9 @@
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-upstreams</artifactId><version>${project.version}</version></dependency>
     <!-- In the distribution and in tests; the sources of the node cannot import them. -->
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-cache</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-bans</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-geo</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-feature-waf</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-graphql</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-grpc</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-models</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
@@ -122,6 +125,9 @@
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-models</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-portal</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-cache</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-bans</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-geo</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-waf</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-graphql</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-grpc</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-request-id</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
