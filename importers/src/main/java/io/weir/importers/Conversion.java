@@ -75,7 +75,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
         }
         Draft draft = new Draft();
         switch (format) {
-            case NGINX -> new NginxImport(draft).convert(source);
+            case NGINX -> new NginxImport(draft, file).convert(source);
             case HAPROXY -> new HaproxyImport(draft).convert(source);
             case KONG -> new KongImport(draft, source).convert();
             case OPENAPI -> new OpenApiImport(draft, source, file, options).convert();

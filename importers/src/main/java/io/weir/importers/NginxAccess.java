@@ -38,7 +38,11 @@ final class NginxAccess {
 
     /** The rules that guard a location, for comparison. */
     static List<Statement> rules(NginxScope scope) {
-        return Stream.of(scope.all("allow", "deny"), scope.all("auth_basic"), scope.all("auth_request"))
+        return Stream.of(
+                        scope.all("allow", "deny"),
+                        scope.all("auth_basic"),
+                        scope.all("auth_request"),
+                        NginxFirewall.rules(scope))
                 .flatMap(List::stream)
                 .filter(rule -> !rule.value().equals("off")
                         && !(rule.name.equals("allow") && rule.value().equals("all")))

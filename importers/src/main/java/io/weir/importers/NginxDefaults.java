@@ -15,7 +15,7 @@ final class NginxDefaults {
 
     /** The importer has used these wherever they have an effect. */
     private static final Pattern CONVERTED = Pattern.compile(
-            "location|root|alias|index|try_files|autoindex|internal|if|set|rewrite|return|break|map|geo|upstream|allow|deny|satisfy|auth_basic\\w*|auth_request"
+            "location|root|alias|index|try_files|autoindex|internal|if|set|rewrite|return|break|map|geo|upstream|allow|deny|satisfy|auth_basic\\w*|auth_request|modsecurity(_rules\\w*)?"
                     + "|limit_req(_zone)?|add_header|expires|gzip|client_max_body_size|ssl|ssl_(client_)?certificate(_key)?|real_ip_\\w+|set_real_ip_from|(fastcgi|uwsgi|scgi)_(?!pass$)\\w+"
                     + "|(proxy|grpc)_(pass|set_header|hide_header|redirect|(read|connect)_timeout|intercept_errors|cache\\w*|no_cache|ssl_(verify|name|trusted_certificate))");
 
@@ -33,6 +33,8 @@ final class NginxDefaults {
                 child.notNeeded("no route depends on it");
             } else if (child.name.matches("(proxy|grpc)_ignore_headers")) {
                 child.notNeeded("Weir ignores X-Accel headers, and the others matter only to a cache");
+            } else if (child.name.equals("modsecurity_transaction_id")) {
+                child.differs("matches are in the access log, with Weir's request id");
             } else if (child.name.equals("slice")) {
                 child.differs(
                         "Weir's cache stores whole responses up to max-entry; the backend serves ranges of larger ones");

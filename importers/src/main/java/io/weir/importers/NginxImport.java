@@ -4,6 +4,7 @@ import static io.weir.importers.Draft.map;
 
 import io.weir.importers.RequestTest.Kind;
 import io.weir.importers.RouteList.Leaf;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 /** Converts nginx's servers to listeners, and orders them as nginx selects them by name. */
 final class NginxImport {
     private final Draft draft;
+    private final NginxFirewall firewall;
     private final Map<String, Socket> sockets = new LinkedHashMap<>();
 
     /** An address that servers listen on. */
@@ -64,8 +66,9 @@ final class NginxImport {
     /** @param order lower ones are tried first */
     private record Site(NginxScope server, List<Socket> sockets, Optional<RequestTest> hosts, int order) {}
 
-    NginxImport(Draft draft) {
+    NginxImport(Draft draft, Path file) {
         this.draft = draft;
+        firewall = new NginxFirewall(file);
     }
 
     void convert(Statement root) {
@@ -274,7 +277,7 @@ final class NginxImport {
                             site.server.own(),
                             "the client certificates of the first server apply to the whole listener")));
         } else {
-            routes.add(label, new NginxPhases(draft).server(state));
+            routes.add(label, new NginxPhases(draft, firewall).server(state));
         }
     }
 

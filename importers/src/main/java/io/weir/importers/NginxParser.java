@@ -116,13 +116,18 @@ final class NginxParser {
     }
 
     /** A copy of /etc/nginx is read in place of the original. */
-    private void include(Statement parent, Statement include, int depth) throws IOException {
-        String relative = include.value().replaceFirst("^/etc/nginx/", "");
+    static Path locate(Path main, String file) {
+        String relative = file.replaceFirst("^/etc/nginx/", "");
         Path pattern = main.resolveSibling(relative);
         Path own = main.toAbsolutePath().resolveSibling("");
         if (!Files.exists(pattern) && own.toString().matches(".*/(sites-\\w+|conf\\.d|http\\.d)")) {
             pattern = own.resolveSibling(relative); // the file of one site, below nginx's folder
         }
+        return pattern;
+    }
+
+    /** In the order of their names. */
+    static List<Path> matching(Path pattern) throws IOException {
         String name = String.valueOf(pattern.getFileName());
         List<Path> found = new ArrayList<>();
         Path folder = Objects.requireNonNullElse(pattern.getParent(), Path.of(""));
@@ -135,6 +140,13 @@ final class NginxParser {
                     !name.startsWith(".") && String.valueOf(one.getFileName()).startsWith("."));
         }
         Collections.sort(found);
+        return found;
+    }
+
+    private void include(Statement parent, Statement include, int depth) throws IOException {
+        Path pattern = locate(main, include.value());
+        String name = String.valueOf(pattern.getFileName());
+        List<Path> found = matching(pattern);
         for (Path one : found) {
             new NginxParser(one, main, fill).block(parent, false, depth + 1);
         }
@@ -145,7 +157,7 @@ final class NginxParser {
         }
         boolean harmless =
                 name.matches("mime\\.types|options-ssl-nginx\\.conf|(fastcgi|uwsgi|scgi)_params|fastcgi\\.conf")
-                        || name.contains("*") && Files.isDirectory(folder);
+                        || name.contains("*") && Files.isDirectory(pattern.resolveSibling(""));
         if (found.isEmpty() && !harmless) {
             parent.children.add(include);
             include.impossible(pattern + " does not exist");

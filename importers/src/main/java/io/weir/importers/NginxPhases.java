@@ -15,13 +15,15 @@ import java.util.stream.Stream;
 final class NginxPhases {
     /** Directives that decide who gets what, and have no equivalent. */
     private static final Pattern DECIDES = Pattern.compile(
-            "include|auth_(jwt|ldap|pam|gss|digest)|secure_link\\w*|modsecurity|js_access|passenger_enabled|(access|rewrite)_by_lua\\w*");
+            "include|auth_(jwt|ldap|pam|gss|digest)|secure_link\\w*|ModSecurityEnabled|js_access|passenger_enabled|(access|rewrite)_by_lua\\w*");
 
     private static final int MAX_REDIRECTS = 4;
 
     private final Draft draft;
+    private final NginxFirewall firewall;
 
-    NginxPhases(Draft draft) {
+    NginxPhases(Draft draft, NginxFirewall firewall) {
+        this.firewall = firewall;
         this.draft = draft;
     }
 
@@ -48,6 +50,9 @@ final class NginxPhases {
     private List<Leaf> location(NginxState entered) {
         NginxState state = entered.copy(entered.requests);
         state.rewritten = false;
+        if (state.firewall.isEmpty()) {
+            state.firewall = NginxFirewall.rules(state.scope);
+        }
         Statement block = state.scope.own();
         if (state.redirects > MAX_REDIRECTS) {
             return List.of(Leaf.blocked(state.requests, block, "it redirects internally too often"));
@@ -204,7 +209,7 @@ final class NginxPhases {
         NginxRoute route = new NginxRoute(draft, state);
         route.fields.putAll(action);
         NginxResponses.addHeaders(route);
-        return route.leaf(origin);
+        return firewall.protect(route).orElseGet(() -> route.leaf(origin));
     }
 
     private List<Leaf> respond(NginxState before, Statement answer) {
@@ -251,6 +256,10 @@ final class NginxPhases {
     private List<Leaf> jump(NginxState state, NginxScope named) {
         NginxState next = state.in(named);
         next.redirects++;
+        // After an internal redirect, ModSecurity checks the request again.
+        next.firewall = Stream.concat(NginxFirewall.rules(named).stream(), state.firewall.stream())
+                .distinct()
+                .toList();
         next.entered = state.entered.or(() -> Optional.of(state.scope));
         return location(next);
     }
@@ -291,6 +300,10 @@ final class NginxPhases {
     }
 
     private List<Leaf> content(NginxRoute route) {
+        Optional<Leaf> blocked = firewall.protect(route);
+        if (blocked.isPresent()) {
+            return List.of(blocked.get());
+        }
         Optional<Statement> handler = route.state.scope.handler();
         if (handler.isEmpty()) {
             return new NginxFiles(route, named -> jump(route.state, named)).convert();

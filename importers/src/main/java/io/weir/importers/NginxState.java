@@ -44,6 +44,9 @@ final class NginxState {
     /** The location before a named one. nginx has compared the length of the body with its limit. */
     Optional<NginxScope> entered = Optional.empty();
 
+    /** ModSecurity's rules, from the first location that has enabled it. */
+    List<Statement> firewall = List.of();
+
     /** The internal redirects so far. */
     int redirects;
 
@@ -62,6 +65,7 @@ final class NginxState {
         copy.path = path;
         copy.query = query;
         copy.entered = entered;
+        copy.firewall = firewall;
         copy.rewritten = rewritten;
         copy.redirects = redirects;
         copy.branches = branches;
