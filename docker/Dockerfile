@@ -12,7 +12,8 @@ RUN mv /opt/weir-* /opt/weir
 
 FROM debian:trixie-slim
 
-RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install -y --no-install-recommends curl libmodsecurity3t64 modsecurity-crs \
+    && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt /opt
 ENV JAVA_HOME=/opt/java PATH=/opt/weir:$PATH
 # The class archives are created now, because the root file system may be read-only later.

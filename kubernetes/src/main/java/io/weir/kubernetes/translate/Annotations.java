@@ -23,9 +23,12 @@ final class Annotations {
             "auth-type",
             "auth-url",
             "denylist-source-range",
+            "enable-modsecurity",
+            "enable-owasp-core-rules",
             "limit-connections",
             "limit-rpm",
             "limit-rps",
+            "modsecurity-snippet",
             "whitelist-source-range");
 
     private static final Set<String> SUPPORTED = Set.of(
@@ -96,8 +99,7 @@ final class Annotations {
             "auth-always-set-cookie=true",
             "auth-method=GET",
             "enable-global-auth=false",
-            "enable-modsecurity=false",
-            "enable-owasp-core-rules=false",
+            "modsecurity-transaction-id=$request_id",
             "proxy-buffering=off",
             "proxy-http-version=1.1",
             "proxy-request-buffering=off",
@@ -105,7 +107,7 @@ final class Annotations {
 
     /** What may restrict access. A snippet can do anything, and an unknown name may be a misspelt restriction. */
     private static final Pattern RESTRICTS = Pattern.compile(
-            "auth-(?!cache-|keepalive|always-set-cookie|tls-error-page).*|.*(snippet|source-range|modsecurity|owasp).*|global-rate-limit|limit-(?!rate|whitelist|allowlist).*");
+            "auth-(?!cache-|keepalive|always-set-cookie|tls-error-page).*|.*(snippet|source-range|modsecurity(?!-transaction-id)|owasp).*|global-rate-limit|limit-(?!rate|whitelist|allowlist).*");
 
     /** These restrict all paths of the host. */
     private static final Pattern OF_THE_HOST = Pattern.compile("server-snippet|auth-tls-(?!error-page).*");
@@ -152,13 +154,18 @@ final class Annotations {
 
     /** With the spellings of Go's {@code ParseBool}. */
     boolean flag(String name, boolean normal) {
-        return value(
-                        name,
-                        text -> Optional.of(text)
-                                .filter(one -> one.matches("(?i)true|false|[tf10]"))
-                                .map(one -> one.matches("(?i)true|[t1]")),
-                        "true or false")
-                .orElse(normal);
+        return value(name, Annotations::truth, "true or false").orElse(normal);
+    }
+
+    /** A flag that restricts access, so it cannot be ignored. */
+    Optional<Boolean> guard(String name) {
+        return text(name).map(text -> truth(text).orElseThrow(() -> invalid(name, "true or false")));
+    }
+
+    private static Optional<Boolean> truth(String text) {
+        return Optional.of(text)
+                .filter(one -> one.matches("(?i)true|false|[tf10]"))
+                .map(one -> one.matches("(?i)true|[t1]"));
     }
 
     Optional<Integer> number(String name) {
@@ -232,11 +239,17 @@ final class Annotations {
     /** Whether it has every restriction of the other, with the same value. */
     boolean guardsInclude(Annotations other) {
         return Stream.concat(GUARDS.stream(), Stream.of("auth-secret"))
-                .allMatch(name -> other.text(name).isEmpty() || other.text(name).equals(text(name)));
+                .allMatch(name -> !other.isSet(name) || other.text(name).equals(text(name)));
     }
 
     boolean restrictsAccess() {
-        return closesPaths() || GUARDS.stream().anyMatch(name -> values.containsKey(name) && !allowsAll(name));
+        return closesPaths() || GUARDS.stream().anyMatch(name -> isSet(name) && !allowsAll(name));
+    }
+
+    private boolean isSet(String name) {
+        return text(name)
+                .filter(text -> !name.startsWith("enable-") || truth(text).orElse(true))
+                .isPresent();
     }
 
     /** As the Ingresses of cert-manager's solvers do. */

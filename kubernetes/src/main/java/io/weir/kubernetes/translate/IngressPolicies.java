@@ -2,6 +2,7 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.model.PasswordHash;
 import java.net.URI;
@@ -107,6 +108,7 @@ final class IngressPolicies {
                 .limit("limit-connections")
                 .ifPresent(max ->
                         names.add(own("limit-connections", "concurrency", mapping("key", "address", "max", max))));
+        IngressFirewall.of(annotations).ifPresent(fields -> names.add(own("waf", "waf", fields)));
         rewrite.ifPresent(fields -> names.add(add(path.itemName("rewrite"), "rewrite", fields)));
         attached.stream()
                 .filter(one -> forwards || !one.needsUpstream())
@@ -123,12 +125,12 @@ final class IngressPolicies {
                         .filter(any -> clients.required()));
     }
 
-    private String add(String name, String kind, ObjectNode fields) {
+    private String add(String name, String kind, JsonNode fields) {
         return fragment.add(Item.POLICIES, name, path.ingress(), mapping(kind, fields));
     }
 
     /** Shared by the paths of the Ingress. */
-    private String own(String suffix, String kind, ObjectNode fields) {
+    private String own(String suffix, String kind, JsonNode fields) {
         return add(path.ingress().itemName(suffix), kind, fields);
     }
 
