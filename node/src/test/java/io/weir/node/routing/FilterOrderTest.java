@@ -41,6 +41,7 @@ class FilterOrderTest {
               - { name: transform, transform: { request: { accept: [application/xml] } } }
               - { name: cache, cache: {} }
               - { name: graphql, graphql: {} }
+              - { name: waf, waf: { rules: [SecRuleEngine On], responses: true, workers: 1 } }
               - { name: validate, validate: { json: {} } }
               - { name: decompress, decompress: {} }
               - { name: rate-limit, rate-limit: { key: address, rate: 5/s } }
@@ -125,8 +126,8 @@ class FilterOrderTest {
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter DecompressFilter McpFilter AuthorizeFilter ExtAuthzFilter GrantFilter"
-                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
-                                + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
+                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter WafFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
+                                + " CompressFilter WebBodyFilter EntityTagFilter WafResponseFilter TransformFilter RewriteFilter TranscodeFilter"
                                 + " FaultFilter IdempotencyFilter ModelsFilter ModelListFilter BudgetFilter QuestionFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")

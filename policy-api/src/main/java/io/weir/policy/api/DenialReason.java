@@ -50,7 +50,8 @@ public enum DenialReason {
     ADDRESS_DENIED,
     CROSS_ORIGIN,
     WEBSOCKET_REFUSED,
-    /** The response is the backend's own. */
+WAF_DENIED,
+/** The response is the backend's own. */
     BACKEND,
     /** A fixed response, or a policy whose problem type has the cause. */
     OTHER;
@@ -70,7 +71,8 @@ public enum DenialReason {
             case "address-denied" -> ADDRESS_DENIED;
             case "cross-origin", "preflight-refused" -> CROSS_ORIGIN;
             case "websocket-refused" -> WEBSOCKET_REFUSED;
-            default -> OTHER;
+            case "waf-denied" -> WAF_DENIED;
+default -> OTHER;
         };
     }
 }

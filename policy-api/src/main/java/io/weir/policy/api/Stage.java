@@ -26,6 +26,8 @@ public enum Stage implements Step {
     /** Access rules that read headers, so that they see what an external server has set. */
     AUTHORIZE_HEADERS,
     RATE_LIMIT,
+    /** After the limits, which reject a flood at a hundredth of the cost. */
+    FIREWALL,
     VALIDATE,
     GRAPHQL,
     CACHE,
@@ -33,6 +35,8 @@ public enum Stage implements Step {
     /** After all filters that may reject a call. */
     GRPC_WEB_BODY,
     ENTITY_TAGS,
+    /** Sees a response before it is compressed or stored. */
+    FIREWALL_RESPONSE,
     TRANSFORM,
     /** From the version of an API that the client uses to the one that the backend has. */
     ADAPT,

@@ -148,6 +148,16 @@ public interface CoreContext extends FilterContext {
         return collected == Filter.Outcome.CONTINUE ? then.apply(Objects.requireNonNull(body().bytes())) : collected;
     }
 
+    /**
+     * Reads the body until it ends or has more than {@code bytes}. The backend still gets all of it. A body that an earlier filter
+     * translates is read whole, within that filter's limit.
+     *
+     * @param then gets the whole body, or more than {@code bytes} of it; also at once
+     */
+    default Filter.Outcome readStart(int bytes, Function<byte[], Filter.Outcome> then) {
+        return readFirstMessage(Integer.MAX_VALUE, then);
+    }
+
     /** The upstreams among which {@link #upstream} chooses. */
     default RoutePlan.WeightedTargets targets() {
         return RoutePlan.WeightedTargets.NONE;

@@ -87,6 +87,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Null unless the request was for a model or a priced tool. */
     public @Nullable ModelUse model;
 
+/** Null unless the policy {@code waf} has checked the request. */
+public @Nullable RuleMatches ruleMatches;
+
     public @Nullable String coding;
     public long plainBytes;
     public long codedBytes;
@@ -204,7 +207,7 @@ public class ExchangeRecord implements FilterContext.Log {
         cache = null;
         operation = null;
         mcpCall = null;
-        model = null;
+        model = null; ruleMatches = null;
         coding = null;
         plainBytes = 0;
         codedBytes = 0;

@@ -79,11 +79,13 @@ final class JsonLine {
         length += name.length;
     }
 
-    void text(String value) {
+    void text(String value) { text(value, MAX_SHORT); }
+
+void text(String value, int maxLength) {
         quote();
         byte[] to = bytes;
         int at = length;
-        for (int i = 0, n = Math.min(value.length(), Math.min(MAX_SHORT, room())); i < n; i++) {
+        for (int i = 0, n = Math.min(value.length(), Math.min(maxLength, room())); i < n; i++) {
             char c = value.charAt(i);
             if (c < PLAIN.length && PLAIN[c]) {
                 to[at++] = (byte) c;

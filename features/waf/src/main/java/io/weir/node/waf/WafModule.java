@@ -1,5 +1,20 @@
 package io.weir.node.waf;
 
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
+import io.weir.config.parse.ConfigChecker;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.state.Snapshot;
+import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.Stage;
+import io.weir.policy.api.StagingException;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.feature.NodeModule;
@@ -14,5 +29,78 @@ public final class WafModule implements NodeModule {
                 .about("Checks requests with ModSecurity rules, such as the OWASP Core Rule Set.")
                 // It judges what the client has sent. What later policies write is the operator's own.
                 .usesNothing());
+    }
+
+    @Override
+    public void start(NodeContext node) {
+        NodeScope scope = NodeScope.of(node.system());
+        Supplier<Snapshot> live = node.lasting().snapshot();
+        Firewall firewall = scope.keep(Firewall.class, () -> {
+            Firewall created = new Firewall(EngineProcess.LIBRARY, () -> live.get().document().policies());
+            scope.onClose(created::close);
+            return created;
+        });
+        firewall.reportTo(node.metrics());
+        node.snapshots().onRemoval(inUse -> firewall.revisionChanged());
+        node.addWarning(firewall::warning);
+        node.provide(Firewall.class, firewall);
+    }
+
+    @Override
+    public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
+        if (policies(gateway.configuration()).isEmpty()) {
+            return;
+        }
+        RuleFiles files = new RuleFiles(gateway.files());
+        Map<String, WafFilter> made = new HashMap<>();
+        Function<WafPolicy, WafFilter> filter = policy -> made.computeIfAbsent(policy.name(), name -> {
+            try {
+                return new WafFilter(policy, files.of(policy), gateway.service(Firewall.class));
+            } catch (RulesException | StagingException | InvalidPathException e) {
+                throw new StagingException("policy " + name + ": " + e.getMessage());
+            }
+        });
+        filters.perPolicy(Stage.FIREWALL, WafPolicy.class, filter::apply);
+        filters.perPolicy(Stage.FIREWALL_RESPONSE, WafPolicy.class,
+                policy -> policy.responses() ? new ResponseCheck.WafResponseFilter(filter.apply(policy)) : NO_FILTER);
+    }
+
+    @Override
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+        return check(policies(configuration), files, EngineProcess.LIBRARY);
+    }
+
+    /** What is missing is only a warning, because the machine that checks a configuration need not be a node. */
+    static ConfigChecker.Findings check(List<WafPolicy> policies, ConfigFiles files, String library) {
+        List<String> mistakes = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        if (!policies.isEmpty()) {
+            RuleFiles rules = new RuleFiles(files);
+            try (Firewall firewall = new Firewall(library, List::of)) {
+                for (WafPolicy policy : policies) {
+                    try {
+                        firewall.pool().prepare(policy.withOneWorker(), rules.of(policy));
+                    } catch (RulesException | StagingException | InvalidPathException e) {
+                        String text = "policy " + policy.name() + ": " + e.getMessage();
+                        if (e instanceof RulesException cause && cause.missing) {
+                            warnings.add(text + ", so the rules were not checked; each node needs it");
+                        } else {
+                            mistakes.add(text);
+                        }
+                    }
+                }
+            }
+        }
+        return new ConfigChecker.Findings(mistakes, warnings);
+    }
+
+    static List<WafPolicy> policies(GatewayConfig configuration) {
+        List<WafPolicy> found = new ArrayList<>();
+        for (Policy policy : configuration.policies()) {
+            if (policy instanceof WafPolicy waf) {
+                found.add(waf);
+            }
+        }
+        return found;
     }
 }

@@ -40,7 +40,10 @@ record WafPolicy(String name, List<String> rules, boolean blocks, Tuning tuning,
         }
     }
 
-    boolean deniesOversize() {
+    WafPolicy withOneWorker() {
+ return new WafPolicy(name, rules, blocks, tuning, exclusions, maxBody, partial, responses, maxResponseBody, timeout, failsOpen, new Capacity(1, capacity.queue, capacity.queueBytes)); }
+
+boolean deniesOversize() {
         return blocks && !partial && maxBody > 0;
     }
 

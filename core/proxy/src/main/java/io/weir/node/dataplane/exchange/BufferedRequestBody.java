@@ -149,7 +149,17 @@ final class BufferedRequestBody implements RequestBody {
         return outcome;
     }
 
-    private Filter.Outcome collectAsItIs(int maxBytes, Runnable then) {
+    /** See {@code CoreContext.readStart}. What has been read is forwarded before the rest. */
+Filter.Outcome collectStart(int length, Function<byte[], Filter.Outcome> then) {
+ Supplier<Filter.Outcome> next = () -> { byte[] whole = bytes(); return then.apply(whole == null ? collector.start() : whole); };
+ Runnable later = () -> exchange.resume(next.get());
+ boolean streams = translations.isEmpty();
+ Filter.Outcome outcome = streams ? collectAsItIs(Long.MAX_VALUE, later) : collect(maxUntranslated, later);
+ if (streams) { collector.stopsAfter = length; }
+ return outcome == Filter.Outcome.CONTINUE ? next.get() : outcome;
+}
+
+private Filter.Outcome collectAsItIs(long maxBytes, Runnable then) {
         byte[] known = bytes();
         if (known == null && exchange.bodyReader().ended()) {
             collector.nothing();
@@ -168,7 +178,7 @@ final class BufferedRequestBody implements RequestBody {
         if (known != null) {
             return Filter.Outcome.CONTINUE;
         }
-        collector.begin((int) max, then);
+        collector.begin((int) Math.min(max, Integer.MAX_VALUE), then);
         if (exchange.phase() == Phase.AWAIT) {
             exchange.loop.events().execute(() -> {
                 if (exchange.phase() == Phase.AWAIT && collector.isActive()) {
@@ -346,6 +356,10 @@ final class BufferedRequestBody implements RequestBody {
         private static final int PREFIX = 5;
 
         boolean stopsAtMessage;
+
+/** Reading pauses when there are more bytes than this. */
+int stopsAfter;
+
         private int maxBytes;
         private long taken;
         private @Nullable Runnable then;
@@ -356,7 +370,7 @@ final class BufferedRequestBody implements RequestBody {
         enum Progress {
             MORE,
             WHOLE,
-            /** The first message of a stream is complete. */
+            /** The first message of a stream, or the start that was asked for, is complete. */
             MESSAGE,
             TOO_LARGE,
             NO_ROOM,
@@ -383,7 +397,7 @@ final class BufferedRequestBody implements RequestBody {
         void begin(int max, Runnable newThen) {
             maxBytes = max;
             then = newThen;
-            stopsAtMessage = false;
+            stopsAtMessage = false; stopsAfter = Integer.MAX_VALUE;
         }
 
         /** The request has no body. */
@@ -410,7 +424,7 @@ final class BufferedRequestBody implements RequestBody {
             if (reader.isMalformed()) {
                 return Progress.MALFORMED;
             }
-            boolean padded = all.readableBytes() + (long) length > 3L * maxBytes + FRAMING;
+            boolean padded = all.readableBytes() + (long) length > 3L * Math.min(maxBytes, Math.max(stopsAfter, reader.data())) + FRAMING;
             // Further messages may have come with the first.
             if (!stopsAtMessage && (reader.data() > maxBytes || padded)) {
                 return Progress.TOO_LARGE;
@@ -431,7 +445,7 @@ final class BufferedRequestBody implements RequestBody {
             }
             return reader.ended()
                     ? Progress.WHOLE
-                    : stopsAtMessage && hasMessage(maxBytes) ? Progress.MESSAGE : Progress.MORE;
+                    : reader.data() > stopsAfter || stopsAtMessage && hasMessage(maxBytes) ? Progress.MESSAGE : Progress.MORE;
         }
 
         /** Of the first message with its prefix, as far as it is known. */
@@ -445,7 +459,9 @@ final class BufferedRequestBody implements RequestBody {
             return wire != null && messageLength() <= Math.min(max, wire.readableBytes());
         }
 
-        byte[] firstMessage() {
+        byte[] start() { return ByteBufUtil.getBytes(Objects.requireNonNull(data == null ? wire : data)); }
+
+byte[] firstMessage() {
             ByteBuf all = Objects.requireNonNull(wire);
             return ByteBufUtil.getBytes(all, all.readerIndex(), (int) messageLength());
         }

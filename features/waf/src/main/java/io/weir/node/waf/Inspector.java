@@ -1,0 +1,154 @@
+package io.weir.node.waf;
+
+import io.weir.node.state.RuleMatches;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import jnr.ffi.Memory;
+import jnr.ffi.Pointer;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+/** Runs the phases of a transaction in libmodsecurity. Only an engine process uses it, on one thread. */
+final class Inspector implements LibModSecurity.LogCallback {
+    /** The layout of {@code ModSecurityIntervention} with addresses of 64 bits. It begins with the status. */
+    private static final int URL_OFFSET = 8;
+    private static final int LOG_OFFSET = 16;
+    private static final int INTERVENTION_BYTES = 32;
+
+    private static final int MAX_MATCHES = 256;
+
+    private final LibModSecurity library;
+    private final MatchLines lines;
+    private final long engine;
+    private final Pointer intervention = Memory.allocateDirect(jnr.ffi.Runtime.getSystemRuntime(), INTERVENTION_BYTES);
+
+    /** The first of each rule. */
+    private final Map<Integer, RuleMatches.Match> matches = new LinkedHashMap<>();
+
+    /** Of the first denial; 0 if there is none. */
+    private int status;
+    private String location = "";
+
+    Inspector(LibModSecurity library, MatchLines lines) {
+        this.library = library;
+        this.lines = lines;
+        engine = library.msc_init();
+        library.msc_set_log_cb(engine, this);
+    }
+
+    static String text(Pointer string) {
+        return string.getString(0, Integer.MAX_VALUE, ISO_8859_1);
+    }
+
+    @Override
+    public void log(Pointer data, Pointer line) {
+        lines.read(text(line)).ifPresent(this::add);
+    }
+
+    private void add(RuleMatches.Match match) {
+        if (matches.size() < MAX_MATCHES) {
+            matches.putIfAbsent(match.rule(), match);
+        }
+    }
+
+    /**
+     * With a response, the request's phases run again, because rules for responses need their variables. Only the response is judged then.
+     *
+     * @param allPhases whether later phases run after a denial
+     */
+    Verdict check(long rules, boolean allPhases, Transaction checked) {
+        forget();
+        for (String target : checked.targets()) {
+            long transaction = library.msc_new_transaction_with_id(engine, rules, checked.id(), 0);
+            request(transaction, checked, target, allPhases);
+            checked.response().ifPresent(response -> response(transaction, checked, response, allPhases));
+            if (status != 0) {
+                library.msc_update_status_code(transaction, status);
+            }
+            library.msc_process_logging(transaction);
+            library.msc_transaction_cleanup(transaction);
+            if (checked.response().isPresent() || (status != 0 && !allPhases)) {
+                break;
+            }
+        }
+        Verdict.Kind passed = checked.request().cut ? Verdict.Kind.PARTIAL : Verdict.Kind.PASSED;
+        return new Verdict(status == 0 ? passed : Verdict.Kind.DENIED, status, location, List.copyOf(matches.values()));
+    }
+
+    private void forget() {
+        matches.clear();
+        status = 0;
+        location = "";
+    }
+
+    private void request(long transaction, Transaction checked, String target, boolean allPhases) {
+        Message request = checked.request();
+        library.msc_process_connection(transaction, checked.client(), 0, "0.0.0.0", checked.port());
+        library.msc_process_uri(transaction, terminated(target), checked.method(), checked.version());
+        for (Message.Header header : request.headers) {
+            library.msc_add_n_request_header(
+                    transaction, terminated(header.name()), header.name().length(), terminated(header.value()), header.value().length());
+        }
+        library.msc_process_request_headers(transaction);
+        takeIntervention(transaction, false);
+        if (status == 0 || allPhases) {
+            if (request.body.length > 0) {
+                library.msc_append_request_body(transaction, request.body, request.body.length);
+                takeIntervention(transaction, false);
+            }
+            library.msc_process_request_body(transaction);
+            takeIntervention(transaction, request.cut || request.body.length == 0);
+        }
+    }
+
+    private void response(long transaction, Transaction checked, Message response, boolean allPhases) {
+        forget();
+        for (Message.Header header : response.headers) {
+            library.msc_add_n_response_header(
+                    transaction, terminated(header.name()), header.name().length(), terminated(header.value()), header.value().length());
+        }
+        library.msc_process_response_headers(transaction, checked.status(), "HTTP " + checked.version());
+        takeIntervention(transaction, false);
+        if (status == 0 || allPhases) {
+            if (response.body.length > 0) {
+                library.msc_append_response_body(transaction, response.body, response.body.length);
+            }
+            library.msc_process_response_body(transaction);
+            takeIntervention(transaction, false);
+        }
+    }
+
+    private static byte[] terminated(String text) {
+        return (text + '\0').getBytes(ISO_8859_1);
+    }
+
+    /** @param incomplete whether the engine has not got the whole body, so that it is expected to be malformed */
+    private void takeIntervention(long transaction, boolean incomplete) {
+        intervention.setMemory(0, INTERVENTION_BYTES, (byte) 0);
+        if (library.msc_intervention(transaction, intervention) == 0) {
+            return;
+        }
+        String url = takeText(URL_OFFSET);
+        Optional<RuleMatches.Match> match = lines.read(takeText(LOG_OFFSET));
+        if (incomplete && match.isPresent() && match.get().rule() == PolicyRules.MALFORMED_BODY) {
+            matches.remove(PolicyRules.MALFORMED_BODY);
+            return;
+        }
+        match.ifPresent(this::add);
+        if (status == 0) {
+            status = Math.max(1, intervention.getInt(0));
+            location = url;
+        }
+    }
+
+    private String takeText(int offset) {
+        Pointer string = intervention.getPointer(offset);
+        if (string == null) {
+            return "";
+        }
+        String text = text(string);
+        library.free(string);
+        return text;
+    }
+}

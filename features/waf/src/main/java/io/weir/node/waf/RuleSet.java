@@ -1,0 +1,64 @@
+package io.weir.node.waf;
+
+import io.weir.config.parse.SecLang;
+import io.weir.protocol.hash.Sha256;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * All that an engine needs to load the rules of a policy. It has the contents of their files, so an engine that starts later gets the
+ * same rules, even if a file is broken by then.
+ *
+ * @param id a digest of the parts
+ */
+record RuleSet(String id, List<Part> parts) {
+    static RuleSet of(List<Part> parts) {
+        return new RuleSet(Sha256.hex(parts.stream().map(Part::id).collect(Collectors.joining())), List.copyOf(parts));
+    }
+
+    Stream<Rule> rules() {
+        return parts.stream().flatMap(part -> part.rules().stream());
+    }
+
+    /**
+     * @param message as it is written, so macros in it are not expanded
+     * @param variables such as {@code ARGS|REQUEST_COOKIES}
+     */
+    record Rule(int id, String message, String variables) {}
+
+    /**
+     * Directives that an engine parses once for all sets that have them. Texts have one character for each byte.
+     *
+     * @param name for errors, such as the path of a file
+     * @param data the files that the text names as {@code data-0} and so on
+     * @param settings the directives of the text that set a single value for bodies
+     * @param initializes whether the Core Rule Set reads its variables here
+     */
+    record Part(String id, String name, String text, List<String> data, List<Rule> rules, List<String> settings, boolean initializes) {
+        private static final Pattern ID = Pattern.compile("[\"\\s,]id:'?([0-9]{1,10})");
+        private static final Pattern MESSAGE = Pattern.compile("[\"\\s,]msg:'([^']*)'");
+        private static final Pattern SETTING = Pattern.compile("(?i)Sec(Request|Response)Body[a-z]*(Access|Limit|LimitAction)");
+
+        static Part of(String name, String text, List<String> data) {
+            List<Rule> rules = new ArrayList<>();
+            List<String> settings = new ArrayList<>();
+            for (SecLang.Directive directive : SecLang.directives(text)) {
+                Matcher id = ID.matcher(directive.text());
+                if (directive.name().equalsIgnoreCase("SecRule") && id.find()) {
+                    Matcher message = MESSAGE.matcher(directive.text());
+                    rules.add(new Rule((int) Long.parseLong(id.group(1)), message.find() ? message.group(1) : "",
+                            directive.text().split("\\s+", 3)[1].toUpperCase(Locale.ROOT)));
+                } else if (SETTING.matcher(directive.name()).matches()) {
+                    settings.add(directive.text());
+                }
+            }
+            String digest = Sha256.hex(Sha256.hex(text) + data.stream().map(Sha256::hex).toList());
+            return new Part(digest, name, text, data, rules, settings, text.contains("SecComponentSignature \"OWASP_CRS"));
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.weir.node.waf;
+
+import io.weir.config.model.Policy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides which rule sets the engines keep loaded: those of the live revision, and for a while those of a revision that is being
+ * prepared, since nothing reports that one was discarded. Any other set is loaded when a check needs it. Not thread-safe.
+ */
+final class WantedRules {
+    static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Map<WafPolicy, RuleSet> sets = new HashMap<>();
+
+    /** When each policy that is not known to be live is dropped. */
+    private final Map<WafPolicy, Long> leases = new HashMap<>();
+
+    private long version = 1;
+
+    /** Rises with each change. */
+    long version() {
+        return version;
+    }
+
+    boolean has(WafPolicy policy) {
+        return sets.containsKey(policy);
+    }
+
+    boolean hasLoaded(RuleSet rules) {
+        return sets.values().stream().anyMatch(set -> set.id().equals(rules.id()));
+    }
+
+    void add(WafPolicy policy, RuleSet rules, long now) {
+        RuleSet before = sets.put(policy, rules);
+        leases.put(policy, now + LEASE_NANOS);
+        if (before == null || !before.id().equals(rules.id())) {
+            version++;
+        }
+    }
+
+    void retain(Set<? extends Policy> live, long now) {
+        leases.entrySet().removeIf(lease -> live.contains(lease.getKey()) || now - lease.getValue() >= 0);
+        if (sets.keySet().removeIf(policy -> !live.contains(policy) && !leases.containsKey(policy))) {
+            version++;
+        }
+    }
+
+    boolean hasLeases() {
+        return !leases.isEmpty();
+    }
+
+    List<RuleSet> sets() {
+        return List.copyOf(sets.values());
+    }
+
+    WafPolicy.Capacity capacity(int cores) {
+        WafPolicy.Capacity highest = sets.keySet().stream().map(WafPolicy::capacity).reduce(WafPolicy.Capacity.NONE, WafPolicy.Capacity::max);
+        // With two, one remains while a request stalls the other.
+        return sets.isEmpty() || highest.workers() > 0 ? highest
+                : highest.max(new WafPolicy.Capacity(Math.max(2, Math.min(8, cores / 2)), 0, 0));
+    }
+}

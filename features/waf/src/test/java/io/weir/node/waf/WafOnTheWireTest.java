@@ -1,0 +1,218 @@
+package io.weir.node.waf;
+
+import io.weir.node.state.RuleMatches;
+import io.weir.node.testkit.FrameClient;
+import io.weir.node.testkit.Gzip;
+import io.weir.node.testkit.WireClient;
+import io.weir.node.testkit.WireMessage;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import static io.weir.node.waf.WafGateway.chunk;
+import static io.weir.node.waf.WafGateway.head;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Requests through libmodsecurity and the installed Core Rule Set. */
+@Tag("wire")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class WafOnTheWireTest {
+    private static final String INJECTION = "1' or 1=1--";
+    private static final String ENCODED = "1%27%20or%201=1--";
+    private static final String JSON = "application/json";
+    private static final String GZIP = JSON + "\r\nContent-Encoding: gzip";
+    private static final String ATTACK = "{\"q\":\"" + INJECTION + "\"}";
+
+    private final WafGateway waf = new WafGateway("""
+            block workers: 1, max-body: 1KiB
+            detect mode: detect, max-body: 1KiB
+            partial oversize: partial, max-body: 1KiB
+            inflated oversize: partial, max-body: 1KiB
+            unread max-body: 0
+            paranoid paranoia: 4
+            lenient threshold: 100
+            by-id exclude: [{ rules: [942000-942999] }]
+            by-tag exclude: [{ tags: [attack-sqli] }]
+            by-target exclude: [{ targets: ["ARGS:q", "ARGS:/^free_/"] }]
+            by-both exclude: [{ rules: [942100], targets: ["ARGS:q"] }, { tags: [attack-sqli], targets: ["ARGS:t"] }]
+            grpc content-types: [application/grpc], methods: [POST]
+            own rules: [SecRuleEngine Off, 'SecRule ARGS:a "@streq é" "id:1,phase:1,deny,status:418"', 'SecRule ARGS:to "@rx ." "id:2,phase:1,redirect:https://example.com/%{ARGS.to}"', 'SecRule &ENV:HOME "@gt 0" "id:3,phase:1,deny"']
+            leaks responses: true, max-response-body: 1KiB, rules: [core-rule-set, 'SecRule RESPONSE_HEADERS:Content-Type "@contains sql" "id:4,phase:3,deny,status:502"']
+            """);
+
+    @AfterAll
+    void stop() {
+        waf.close();
+    }
+
+    private WireMessage post(String path, String type, String body) {
+        return waf.send(head("POST " + path, "Content-Type: " + type, "Content-Length: " + body.length()) + body);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            GET /block?q=shoes | 200
+            DELETE /block/1 | 200
+            PROPFIND /block | 403
+            GET /block?q=ATTACK | 403
+            GET /block?a=%00%ff&q=x&q=ATTACK | 403
+            GET /block/x/../y | 403
+            GET /block/a%3F/.git/config | 403
+            GET /block?q=a!b | 200
+            GET /paranoid?q=a!b | 403
+            GET /lenient?q=ATTACK | 200
+            GET /by-id?q=ATTACK | 200
+            GET /by-id?q=/etc/passwd | 403
+            GET /by-tag?q=ATTACK | 200
+            GET /by-target?q=ATTACK&free_text=/etc/passwd | 200
+            GET /by-target?r=ATTACK | 403
+            GET /by-both?q=ATTACK&t=ATTACK | 200
+            GET /by-both?q=/etc/passwd | 403
+            GET /by-both?r=ATTACK | 403
+            GET /grpc | 403
+            GET /own | 200
+            GET /own?a=%C3%A9 | 418
+            """)
+    void policiesThatShareRulesKeepTheirOwnSettings(String request, int status) {
+        assertThat(waf.send(head(request.replace("ATTACK", ENCODED))).status()).isEqualTo(status);
+    }
+
+    @Test
+    void bothModesReportRulesAndVariables() {
+        List<RuleMatches.Match> expected = List.of(new RuleMatches.Match(942100, "ARGS:q"), new RuleMatches.Match(949110, ""));
+        assertThat(waf.get("/block?q=" + ENCODED).problem()).isEqualTo("waf-denied");
+        assertThat(waf.matches().matches()).containsAll(expected);
+        assertThat(waf.get("/detect?q=" + ENCODED).status()).isEqualTo(200);
+        assertThat(waf.matches().matches()).containsAll(expected);
+        assertThat(waf.matches().attack()).isTrue();
+        assertThat(waf.matches().outcome()).isEqualTo("detected");
+    }
+
+    @Test
+    void clientsCannotPutDataOrRulesIntoTheLog() {
+        waf.get("/block?wp-config.php.hunter2=1&q=/etc/passwd%20%5Bid%20%227777%22%5D");
+        assertThat(waf.matches().rules()).contains("930120");
+        assertThat(waf.matches().toString()).doesNotContain("hunter2", "7777", "passwd");
+    }
+
+    @Test
+    void aRedirectCannotAddHeaders() {
+        WireMessage response = waf.get("/own?to=a%0d%0aX:%20y");
+        assertThat(response.status()).isEqualTo(302);
+        assertThat(response.field("Location")).contains("https://example.com/a%0D%0AX:%20y");
+    }
+
+    Stream<Arguments> bodies() {
+        return Stream.of(
+                Arguments.of(JSON, "{\"q\":\"VALUE\"}"),
+                Arguments.of("application/merge-patch+json; charset=utf-8", "{\"a\":[{\"q\":\"VALUE\"}]}"),
+                Arguments.of("application/soap+xml", "<a>VALUE</a>"),
+                Arguments.of("application/x-www-form-urlencoded", "q=VALUE"),
+                Arguments.of("multipart/form-data; boundary=b",
+                        "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"a.png\"\r\n\r\n\0\377\r\n"
+                                + "--b\r\nContent-Disposition: form-data; name=\"q\"\r\n\r\nVALUE\r\n--b--\r\n"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bodies")
+    void bodiesAreParsed(String type, String body) {
+        assertThat(post("/block", type, body).status()).isEqualTo(200);
+        assertThat(waf.forwardedBody()).isEqualTo(body);
+        assertThat(post("/block", type, body.replace("VALUE", INJECTION)).status()).isEqualTo(403);
+        assertThat(post("/unread", type, body.replace("VALUE", INJECTION)).status()).isEqualTo(200);
+    }
+
+    @Test
+    void unreadableBodiesAreDenied() {
+        assertThat(post("/block", JSON, "{\"q\":").status()).isEqualTo(400);
+        assertThat(post("/own", "text/plain\r\nContent-Encoding: gzip", "plain").status()).isEqualTo(415);
+        assertThat(post("/own", JSON + "\r\nContent-Type: text/plain", "{}").status()).isEqualTo(400);
+        assertThat(post("/detect", GZIP, "{").status()).isEqualTo(200);
+    }
+
+    @Test
+    void compressedBodiesAreJudgedByTheirContent() {
+        assertThat(post("/block", GZIP, Gzip.of("{}")).status()).isEqualTo(200);
+        assertThat(waf.forwardedBody()).isEqualTo(Gzip.of("{}"));
+        assertThat(post("/inflated", GZIP, Gzip.of("{}")).status()).isEqualTo(200);
+        for (String path : List.of("/block", "/inflated")) {
+            assertThat(post(path, GZIP, Gzip.of(ATTACK)).status()).isEqualTo(403);
+            assertThat(waf.matches().targets()).contains("ARGS:json.q");
+        }
+        assertThat(post("/block", GZIP, Gzip.of(" ".repeat(500_000) + ATTACK)).status()).isEqualTo(413);
+    }
+
+    @Test
+    void aLargeBodyIsDeniedOrCheckedInPart() {
+        String large = "{\"q\":\"VALUE\",\"more\":\"" + "a".repeat(300_000) + "\"}";
+        assertThat(post("/block", JSON, large.substring(0, 1025)).status()).isEqualTo(413);
+        assertThat(post("/partial", JSON, large.replace("VALUE", INJECTION).substring(0, 2000)).status()).isEqualTo(403);
+        for (String path : List.of("/partial", "/detect")) {
+            assertThat(post(path, JSON, large).status()).isEqualTo(200);
+            assertThat(waf.forwardedBody().equals(large)).isTrue();
+            assertThat(waf.matches()).isEqualTo(new RuleMatches(false, "partial", List.of()));
+            try (WireClient client = waf.gateway.client()) {
+                client.send(head("POST " + path, "Content-Type: " + JSON, "Transfer-Encoding: chunked", "Expect: 100-continue"));
+                assertThat(client.head().status()).isEqualTo(100);
+                assertThat(client.send(chunk(large) + chunk("")).answer().status()).isEqualTo(200);
+                assertThat(waf.forwardedBody().equals(large)).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void chunksAndRepeatedHeadersHideNothing() {
+        String chunks = chunk(ATTACK.substring(0, 10)) + chunk(ATTACK.substring(10)) + chunk("");
+        assertThat(waf.send(head("POST /block", "Content-Type: " + JSON, "Transfer-Encoding: chunked") + chunks).status()).isEqualTo(403);
+        assertThat(waf.get("/block", "Cookie: a=\377", "Cookie: b=" + INJECTION).status()).isEqualTo(403);
+    }
+
+    @Test
+    void otherProtocolsMatchNoRule() {
+        waf.send(head("GET /block").replace("1.1", "1.0"));
+        assertThat(waf.matches().matches()).isEmpty();
+        String[] upgrade = {"Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=="};
+        waf.get("/block", upgrade);
+        assertThat(waf.matches().matches()).isEmpty();
+        assertThat(waf.get("/block?q=" + ENCODED, upgrade).status()).isEqualTo(403);
+        try (FrameClient client = FrameClient.plain(waf.gateway.address("public"))) {
+            for (String body : List.of("{}", ATTACK)) {
+                int stream = client.request("POST", "/block", false, "content-type", JSON);
+                client.data(stream, true, body);
+                assertThat(client.answer(stream).status()).isEqualTo(body.equals(ATTACK) ? 403 : 200);
+                assertThat(waf.matches().matches().isEmpty()).isEqualTo(!body.equals(ATTACK));
+            }
+        }
+    }
+
+    @Test
+    void aGrpcStreamIsJudgedBeforeItsFirstMessage() {
+        try (FrameClient client = FrameClient.plain(waf.gateway.address("public"))) {
+            int unnamed = client.request("POST", "/block/Call", false, "content-type", "application/grpc");
+            assertThat(client.head(unnamed).head().field("grpc-message").orElseThrow()).contains("firewall");
+            int attack = client.request("POST", "/grpc/Call", false, "content-type", "application/grpc", "cookie", "a=" + INJECTION);
+            assertThat(client.head(attack).head().field("grpc-status")).contains("7");
+            assertThat(waf.matches().rules()).startsWith("942100,949110");
+        }
+    }
+
+    @Test
+    void responsesAreCheckedOnlyOnRequest() {
+        String leak = "X-Say: You have an error in your SQL syntax; check the manual that corresponds to your MySQL server version";
+        assertThat(waf.get("/block", leak).status()).isEqualTo(200);
+        assertThat(waf.get("/leaks").body()).isEqualTo("ok");
+        assertThat(waf.get("/leaks", "X-Type: image/png").body()).isEqualTo("ok");
+        assertThat(waf.get("/leaks", "X-Say: " + "a".repeat(3000)).body()).hasSize(3000);
+        assertThat(waf.get("/leaks", "X-Type: application/sql").status()).isEqualTo(502);
+        assertThat(waf.get("/leaks", leak).problem()).isEqualTo("waf-denied");
+        assertThat(waf.get("/leaks", leak, "Accept-Encoding: gzip").problem()).isEqualTo("waf-denied");
+        assertThat(waf.matches().outcome()).isEqualTo("response-denied");
+        assertThat(waf.matches().attack()).isFalse();
+    }
+}
