@@ -43,6 +43,7 @@ public final class Cli {
         all.add(AccessCommand.COMMAND);
         all.addAll(TrafficCommands.all());
         all.addAll(RuntimeCommands.all());
+        all.addAll(BanCommands.all());
         all.addAll(BudgetCommands.all());
         all.add(BillCommand.COMMAND);
         all.addAll(RolloutCommands.all());

@@ -124,6 +124,7 @@ final class HealthCommands {
                         .print(call, status.path("rollouts"));
                 terminal.print("");
             }
+            status.path("notes").forEach(note -> terminal.print(note.asText()));
             if (problems.isEmpty()) {
                 terminal.print("No problems.");
             } else {

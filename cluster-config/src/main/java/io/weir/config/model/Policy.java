@@ -125,6 +125,11 @@ public interface Policy {
         return List.of();
     }
 
+    /** Whether listeners can have it, besides routes. Only the node's own modules can serve listeners. */
+    default boolean fitsListeners() {
+        return this instanceof Errors || this instanceof Maintenance;
+    }
+
     /** Headers that it removes from every response of its routes. */
     default List<String> removedResponseHeaders() {
         return List.of();

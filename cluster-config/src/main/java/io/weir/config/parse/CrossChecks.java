@@ -123,12 +123,12 @@ final class CrossChecks {
 
     private void checkListener(List<Policy> policies, ConfigLocation place) {
         for (Policy policy : policies) {
-            if (!(policy instanceof Policy.Errors || policy instanceof Policy.Maintenance)) {
+            if (!policy.fitsListeners()) {
                 mistakes.add(
                         place,
                         "\"" + policy.name() + "\" is of the kind "
                                 + PolicyKind.of(policy).word() + ", which belongs on routes and APIs",
-                        "errors or maintenance");
+                        "errors, maintenance, or a ban by address");
             }
         }
     }

@@ -63,9 +63,10 @@ final class ListenerReader {
                 tcp,
                 ProxyProtocolReader.accepts(fields),
                 plainProtocols(fields),
-                RouteReader.policies(fields.about("The names of [errors](reference/policies/errors.md) and"
-                        + " [maintenance](reference/policies/maintenance.md) policies for all requests of"
-                        + " the listener.")),
+                RouteReader.policies(fields.about(
+                        "The names of [errors](reference/policies/errors.md), [ban](reference/policies/ban.md) and"
+                                + " [maintenance](reference/policies/maintenance.md) policies for all requests of"
+                                + " the listener.")),
                 clientHeaders(fields),
                 SiteReader.read(fields, tls, passthrough),
                 passthrough);

@@ -206,7 +206,8 @@ public final class StatusResource implements AdminExtension {
                         .filter(rollout -> rollout.state().equals("running"))
                         .toList(),
                 Findings.survivedFailures(members).orElse(null),
-                members.regions());
+                members.regions(),
+                ofModules.readNotes());
     }
 
     /** The last whole minute and the current one. */

@@ -149,6 +149,7 @@ final class ProcessDashboardTest {
                 this::sellsAPlan,
                 this::resumesAReceiverAndSendsAgain,
                 this::replacesSigningKeys,
+                this::addsAndLiftsBans,
                 this::exchangesBackupsWithTheCommandLine,
                 this::listsManyRoutesAndEndpoints,
                 this::viewerOnlyReadsUntilRevoked,
@@ -531,6 +532,29 @@ final class ProcessDashboardTest {
                 () -> count + " deliveries",
                 () -> receiver.requests().size() == count
                         && cluster.get(0, "/v1/webhooks").contains("\"pending\":0"));
+    }
+
+    private void addsAndLiftsBans() throws IOException {
+        cluster.send(0, "PUT", "/v1/config/policies/scanners", "{ ban: { on: [] } }");
+        cluster.send(
+                0,
+                "PUT",
+                "/v1/config/routes/guarded",
+                "{ match: { path: /guarded }, policies: [scanners], respond: { body: ok } }");
+        assertThat(weir("ban add 2001:db8::1 --for 2d --reason scraping"))
+                .contains("2001:db8::/64 is banned by scanners");
+        press("Bans");
+        press("Ban a client…");
+        fill("client", "127.0.0.1");
+        fill("reason", "<img src=x>" + Chromium.ENTER);
+        browser.awaitText("<img src=x> (by");
+        assertThat(get("/guarded", "").problem()).isEqualTo("banned");
+        assertThat(weir("ban list")).contains("127.0.0.1", "scraping");
+        inspect("bans");
+        press("Lift…");
+        press("Lift");
+        Await.until(() -> "the end of the ban", () -> get("/guarded", "").status() == 200);
+        assertThat(weir("ban lift --all --yes")).contains("1 ban is lifted");
     }
 
     private void replacesSigningKeys() throws IOException {

@@ -68,30 +68,36 @@ class ProcessClusterTest {
 
     @Test
     @Order(3)
+    void aScannerIsBannedOnAllNodesAndStaysBannedThroughAKill() {
+        new BanScenario(cluster).run();
+    }
+
+    @Test
+    @Order(4)
     void aNodeThatWakesServesNothingThatHasChangedMeanwhile() throws Exception {
         new AbsenceScenario().run(cluster);
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void groupsAndAnUnsentNotificationOutliveTheDecidingNode(@TempDir Path folder) throws Exception {
         new AlertsScenario().run(cluster, folder);
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void trafficSessionsAndLimitsOutliveABackendAChangeAndANode(@TempDir Path folder) throws IOException {
         new TrafficScenario().run(cluster, folder);
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void usageReportsEqualTheBackendsCountsThroughAKillAndAStop() {
         new UsageScenario().run(cluster);
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void anIsolatedNodeRefusesCredentialsOrEndsWhereItIsSetTo() {
         new IsolationScenario().run(cluster);
     }

@@ -61,6 +61,7 @@ class FilterOrderTest {
               - { name: cors, cors: { origins: ["https://app.example.com"] } }
               - { name: request-id, request-id: {} }
               - { name: maintenance, maintenance: {} }
+              - { name: ban, ban: { on: 404 } }
               - { name: errors, errors: { pages: [{ body: sorry }] } }
             routes:
               - { name: r, match: { path: / }, to: u }
@@ -124,7 +125,7 @@ class FilterOrderTest {
 
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
-                        "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
+                        "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter BanFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter DecompressFilter McpFilter AuthorizeFilter ExtAuthzFilter GrantFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter WafFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter WafResponseFilter TransformFilter RewriteFilter TranscodeFilter"

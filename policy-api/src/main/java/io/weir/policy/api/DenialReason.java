@@ -48,6 +48,7 @@ public enum DenialReason {
     /** The server of forward-auth denied the request. */
     FORWARD_AUTH,
     ADDRESS_DENIED,
+    BANNED,
     CROSS_ORIGIN,
     WEBSOCKET_REFUSED,
 WAF_DENIED,
@@ -69,6 +70,7 @@ WAF_DENIED,
             case "unauthenticated" -> NO_CREDENTIAL;
             case "forbidden" -> NOT_AUTHORIZED;
             case "address-denied" -> ADDRESS_DENIED;
+            case "banned" -> BANNED;
             case "cross-origin", "preflight-refused" -> CROSS_ORIGIN;
             case "websocket-refused" -> WEBSOCKET_REFUSED;
             case "waf-denied" -> WAF_DENIED;

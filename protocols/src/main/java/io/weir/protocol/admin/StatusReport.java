@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param rollouts those that are running
  * @param survivesFailures how many more core nodes may fail before the majority ends; null without a majority
  * @param regions absent unless every member has a region
+ * @param notes sentences on what features do now, such as the number of bans
  */
 public record StatusReport(
         String node,
@@ -22,7 +23,8 @@ public record StatusReport(
         @Nullable LastMinute lastMinute,
         List<RolloutsReport.Rollout> rollouts,
         @Nullable Integer survivesFailures,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RegionReport> regions) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RegionReport> regions,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notes) {
     /**
      * @param severity {@code critical} or {@code warning}
      * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code node}, {@code zone}, {@code region}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout}, {@code budget}, {@code model} or {@code error}

@@ -10,6 +10,9 @@ public interface AuditLog {
     /** The role in the events of a portal's customers. */
     String CUSTOMER = "customer";
 
+    /** The role in the events that a policy causes, such as bans. Any client can cause them, so they stay out of the journal. */
+    String POLICY = "policy";
+
     /** Completes when the event is recorded. */
     CompletionStage<Receipt> append(Event event);
 

@@ -30,11 +30,15 @@ public final class AuditRows {
 
     /** Decides which entries are evicted first. The names are stored. */
     enum Kind {
+        POLICY,
         REFUSAL,
         CONSUMER,
         OTHER;
 
         static Kind of(Entry entry) {
+            if (entry.role().equals(AuditLog.POLICY)) {
+                return POLICY;
+            }
             if (entry.outcome() == 401 || entry.outcome() == 403) {
                 return REFUSAL;
             }

@@ -176,7 +176,7 @@ final class AuditStore {
     }
 
     /**
-     * Selects entries to evict, oldest first. Rejected requests go first when they exceed their share, so that
+     * Selects entries to evict, oldest first. Events of policies and rejected requests go first when they exceed their shares, so that
      * unprivileged clients cannot flush out real changes by failing often. Changes of consumers are next, beyond half
      * of the entries.
      *
@@ -185,14 +185,13 @@ final class AuditStore {
     static Set<String> toEvict(NavigableMap<String, Kind> held, int max) {
         Set<String> gone = new LinkedHashSet<>();
         int over = Math.max(0, held.size() - max);
-        List<String> refusals = ids(held, Kind.REFUSAL);
-        refusals.stream()
-                .limit(Math.min(over, Math.max(0, refusals.size() - max / SHARE_OF_REFUSALS)))
-                .forEach(gone::add);
-        List<String> ofConsumers = ids(held, Kind.CONSUMER);
-        ofConsumers.stream()
-                .limit(Math.min(over - gone.size(), Math.max(0, ofConsumers.size() - max / 2)))
-                .forEach(gone::add);
+        for (Kind kind : List.of(Kind.POLICY, Kind.REFUSAL, Kind.CONSUMER)) {
+            List<String> ids = ids(held, kind);
+            int share = kind == Kind.CONSUMER ? max / 2 : kind == Kind.POLICY ? max / 10 : max / SHARE_OF_REFUSALS;
+            ids.stream()
+                    .limit(Math.min(over - gone.size(), Math.max(0, ids.size() - share)))
+                    .forEach(gone::add);
+        }
         held.keySet().stream()
                 .filter(id -> !gone.contains(id))
                 .limit(over - gone.size())

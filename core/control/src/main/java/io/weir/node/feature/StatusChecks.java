@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 public final class StatusChecks {
     private final Map<String, Supplier<CompletionStage<List<Finding>>>> slow = new TreeMap<>();
     private final List<Supplier<List<Finding>>> quick = new ArrayList<>();
+    private final List<Supplier<List<String>>> notes = new ArrayList<>();
 
     /**
      * A check that takes work. All clients share one reading of it.
@@ -30,6 +31,15 @@ public final class StatusChecks {
 
     public Map<String, Supplier<CompletionStage<List<Finding>>>> slow() {
         return Collections.unmodifiableMap(slow);
+    }
+
+    /** Sentences on what a feature does now, which are no problems. They must be as cheap as {@link #addQuick}. */
+    public void addNotes(Supplier<List<String>> sentences) {
+        notes.add(sentences);
+    }
+
+    public List<String> readNotes() {
+        return notes.stream().flatMap(sentences -> sentences.get().stream()).toList();
     }
 
     public List<Finding> readQuick() {

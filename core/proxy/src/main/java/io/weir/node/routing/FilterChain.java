@@ -18,6 +18,7 @@ import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.state.Callers;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.DenyFilter;
+import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.RoutePlan;
@@ -89,6 +90,11 @@ final class FilterChain implements CoreModule.CoreGateway {
     /** Null if no listener has error pages. */
     Routing.@Nullable ErrorPages listenerPages() {
         return factories.listenerPages;
+    }
+
+    @Nullable
+    ListenerGuard listenerGuard() {
+        return factories.listenerGuard;
     }
 
     UpstreamPlan plan(int id, Upstream upstream, EndpointTable endpoints) {

@@ -8,6 +8,7 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Upstream;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.CoreModule.CoreRoute;
+import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamAdmission;
 import io.weir.node.state.UpstreamCredentials;
@@ -49,6 +50,9 @@ final class FilterFactories implements CoreModule.CoreFilters {
     final List<ByPolicy<?, Filter>> beforeRejections = new ArrayList<>();
     final List<BiFunction<Route, Route.Action, Optional<Filter>>> targets = new ArrayList<>();
     Routing.@Nullable ErrorPages listenerPages;
+
+    @Nullable
+    ListenerGuard listenerGuard;
 
     Function<Upstream, UpstreamAdmission> admission = upstream -> {
         if (upstream.limits().concurrency().isPresent()
@@ -128,6 +132,11 @@ final class FilterFactories implements CoreModule.CoreFilters {
     @Override
     public void listenerPages(Routing.ErrorPages pages) {
         listenerPages = pages;
+    }
+
+    @Override
+    public void listenerGuard(ListenerGuard guard) {
+        listenerGuard = guard;
     }
 
     @Override

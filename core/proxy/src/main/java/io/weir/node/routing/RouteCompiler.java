@@ -24,6 +24,7 @@ import io.weir.node.routing.decide.SentPathGuards;
 import io.weir.node.routing.decide.VersionSelector;
 import io.weir.node.state.CoreModule.SideRoute;
 import io.weir.node.state.KeyReader;
+import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.Routing;
@@ -121,6 +122,7 @@ final class RouteCompiler {
                 splits,
                 ambiguousPath(),
                 chain.listenerPages(),
+                chain.listenerGuard(),
                 chain.inspector(lookup.specs, plans),
                 RouteInspector.routingHeaders(document));
     }
@@ -491,6 +493,7 @@ final class RouteCompiler {
 
         private final RoutePlan ambiguousPath;
         private final Routing.@Nullable ErrorPages listenerPages;
+        private final @Nullable ListenerGuard listenerGuard;
 
         private CompiledRouting(
                 Lookup lookup,
@@ -499,6 +502,7 @@ final class RouteCompiler {
                 Map<Integer, SplitPlan> splits,
                 RoutePlan ambiguousPath,
                 Routing.@Nullable ErrorPages listenerPages,
+                @Nullable ListenerGuard listenerGuard,
                 RouteInspector inspector,
                 List<HeaderName> headers) {
             this.inspector = inspector;
@@ -511,6 +515,12 @@ final class RouteCompiler {
             this.splits = splits.isEmpty() ? null : SplitPlan.byPlan(splits.values(), plans.size());
             this.ambiguousPath = ambiguousPath;
             this.listenerPages = listenerPages;
+            this.listenerGuard = listenerGuard;
+        }
+
+        @Override
+        public @Nullable ListenerGuard listenerGuard() {
+            return listenerGuard;
         }
 
         @Override

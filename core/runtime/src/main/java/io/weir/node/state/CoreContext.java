@@ -202,6 +202,14 @@ public interface CoreContext extends FilterContext {
     /** Runs the task on the request's loop when the exchange ends, with any outcome, before it is logged. */
     void onEnd(Runnable task);
 
+    /** Shows the complete record of a client's request to the observer, once, however often it was added. Does not allocate. */
+    default void onRecord(RecordObserver observer) {}
+
+    interface RecordObserver {
+        /** Runs on the request's loop, and must keep neither argument. */
+        void recorded(CoreContext exchange, ExchangeRecord record);
+    }
+
     /** An upstream of the request's revision. Only while filters run. */
     default UpstreamPlan upstreamNamed(String name) {
         throw new UnsupportedOperationException("there are no upstreams");

@@ -98,6 +98,9 @@ public interface CoreModule extends PolicyModule {
         /** The pages for requests without a route, and for routes without pages of their own. */
         void listenerPages(Routing.ErrorPages pages);
 
+        /** Only one module may call it. */
+        void listenerGuard(ListenerGuard guard);
+
         /** Asked for every upstream. Only one module may call it. */
         void admission(Function<Upstream, UpstreamAdmission> factory);
 

@@ -33,6 +33,11 @@ public interface Routing {
         return null;
     }
 
+    /** Null if no listener has one. */
+    default @Nullable ListenerGuard listenerGuard() {
+        return null;
+    }
+
     /** Whether a credential is revoked, or is no longer one of its consumer in this revision. */
     default boolean isRevoked(Identity.CredentialLifetime credential) {
         return credential.isRevoked();

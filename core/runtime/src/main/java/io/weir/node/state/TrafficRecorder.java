@@ -123,6 +123,8 @@ public interface TrafficRecorder {
         NEW_CONNECTIONS_PER_ADDRESS,
         /** A PROXY header was required, but the peer is untrusted or sent no valid one. */
         PROXY_PROTOCOL,
+        /** The address is banned from the listener. */
+        BANNED,
         /** The node is low on sockets, memory or CPU. */
         OVERLOADED
     }

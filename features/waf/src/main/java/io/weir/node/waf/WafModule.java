@@ -24,8 +24,14 @@ import java.util.List;
 public final class WafModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
-        return List.of(PolicyKind.of("waf", WafPolicy.class, "a mapping such as { mode: detect }, {} with the defaults",
-                        WafReader::read, Rule.GUARDS, Rule.ONLY_LIMITS, Rule.ONCE_PER_ROUTE)
+        return List.of(PolicyKind.of(
+                        "waf",
+                        WafPolicy.class,
+                        "a mapping such as { mode: detect }, {} with the defaults",
+                        WafReader::read,
+                        Rule.GUARDS,
+                        Rule.ONLY_LIMITS,
+                        Rule.ONCE_PER_ROUTE)
                 .about("Checks requests with ModSecurity rules, such as the OWASP Core Rule Set.")
                 // It judges what the client has sent. What later policies write is the operator's own.
                 .usesNothing());

@@ -14,13 +14,25 @@ import java.util.Optional;
  * @param partial whether the start of a larger body is checked, and the rest passes
  * @param failsOpen whether a request passes if the engine cannot check it
  */
-record WafPolicy(String name, List<String> rules, boolean blocks, Tuning tuning, List<Exclusion> exclusions, int maxBody,
-        boolean partial, boolean responses, int maxResponseBody, Duration timeout, boolean failsOpen, Capacity capacity)
+record WafPolicy(
+        String name,
+        List<String> rules,
+        boolean blocks,
+        Tuning tuning,
+        List<Exclusion> exclusions,
+        int maxBody,
+        boolean partial,
+        boolean responses,
+        int maxResponseBody,
+        Duration timeout,
+        boolean failsOpen,
+        Capacity capacity)
         implements Policy {
     static final String CORE_RULE_SET = "core-rule-set";
 
     /** Variables of the Core Rule Set. What is empty is left to the rules. */
-    record Tuning(Optional<Integer> paranoia, Optional<Integer> threshold, List<String> methods, List<String> contentTypes) {}
+    record Tuning(
+            Optional<Integer> paranoia, Optional<Integer> threshold, List<String> methods, List<String> contentTypes) {}
 
     /** Without targets, the rules are removed. Without rules and tags, the targets are hidden from all rules. */
     record Exclusion(List<IdRange> rules, List<String> tags, List<String> targets) {}
@@ -36,7 +48,10 @@ record WafPolicy(String name, List<String> rules, boolean blocks, Tuning tuning,
         static final Capacity NONE = new Capacity(0, 0, 0);
 
         Capacity max(Capacity other) {
-            return new Capacity(Math.max(workers, other.workers), Math.max(queue, other.queue), Math.max(queueBytes, other.queueBytes));
+            return new Capacity(
+                    Math.max(workers, other.workers),
+                    Math.max(queue, other.queue),
+                    Math.max(queueBytes, other.queueBytes));
         }
     }
 

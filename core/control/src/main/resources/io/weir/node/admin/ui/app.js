@@ -7,6 +7,7 @@ import { beginLogin, finishLogin, logOut } from './lib/login.js';
 import alerts from './pages/alerts.js';
 import audit from './pages/audit.js';
 import backups from './pages/backups.js';
+import bans from './pages/bans.js';
 import bills from './pages/bills.js';
 import budgets from './pages/budgets.js';
 import certificates from './pages/certificates.js';
@@ -28,7 +29,7 @@ import usage from './pages/usage.js';
 // A page is { path, title, icon, View, Detail }. Both get { id, query, status, user }; Detail is for addresses with an id.
 const SECTIONS = {
   Monitor: [overview, alerts, errors, requests, usage, spending, budgets],
-  Traffic: [routes, upstreams],
+  Traffic: [routes, upstreams, bans],
   Customers: [consumers, plans, bills, events],
   Operate: [configuration, history, certificates, signingKeys, backups, nodes, audit],
 };

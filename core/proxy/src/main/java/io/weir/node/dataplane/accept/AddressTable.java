@@ -3,6 +3,8 @@ package io.weir.node.dataplane.accept;
 import io.netty.channel.Channel;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.node.dataplane.exchange.ListenerState;
+import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.decide.GcraRate;
 import java.net.InetAddress;
@@ -181,7 +183,11 @@ final class AddressTable {
         private final ListenerState gate;
         private final AddressTable addresses;
 
-        AddressLimits(ListenerState gate, AddressTable addresses) {
+        /** Any loop; all have the same snapshots. */
+        private final LoopContext loop;
+
+        AddressLimits(ListenerState gate, AddressTable addresses, LoopContext loop) {
+            this.loop = loop;
             this.gate = gate;
             this.addresses = addresses;
         }
@@ -189,6 +195,10 @@ final class AddressTable {
         /** Returns null if admitted. The connection then counts until closed, unless the address table is full. */
         @Nullable
         ConnectionRefusal admit(Channel connection, InetAddress address) {
+            ListenerGuard guard = loop.snapshots().current().routing().listenerGuard();
+            if (guard != null && guard.refuses(gate.name(), address.getAddress())) {
+                return ConnectionRefusal.BANNED;
+            }
             long now = System.nanoTime();
             boolean trusted = gate.trusts(address);
             PerAddress limits = gate.perAddress();

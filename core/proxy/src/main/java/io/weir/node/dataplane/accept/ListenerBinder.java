@@ -78,7 +78,8 @@ final class ListenerBinder {
     /** @param secured TLS configured outside the gate; null for none */
     BoundListener bind(Listener listener, ListenerState gate, @Nullable Supplier<SslContext> secured) {
         InetSocketAddress address = address(listener);
-        AddressLimits limits = new AddressLimits(gate, new AddressTable());
+        AddressLimits limits =
+                new AddressLimits(gate, new AddressTable(), traffic.get(0).loop());
         List<Channel> sockets = new ArrayList<>();
         try {
             requireFree(address);

@@ -24,13 +24,16 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.LimitQuery;
+import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.Routing;
 import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.Shares;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.http.Octets;
@@ -84,7 +87,7 @@ public final class DryRunner {
                 snapshot.documentHash(),
                 document,
                 snapshot.listeners(),
-                (head, match) -> current().route(head, match),
+                new DryRouting(),
                 snapshot.upstreams(),
                 Map.of()));
         traffic = new LoopExchanges(
@@ -188,6 +191,35 @@ public final class DryRunner {
                 listener.tls().isPresent());
     }
 
+    /** Routes the current run, and lets the guard of the listeners only explain. A replay leaves that out, as all current state. */
+    private final class DryRouting implements Routing, ListenerGuard {
+        @Override
+        public @Nullable RoutePlan match(RequestHead head, RouteMatch match) {
+            return current().route(head, match);
+        }
+
+        @Override
+        public ListenerGuard listenerGuard() {
+            return this;
+        }
+
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            ListenerGuard guard = snapshot.routing().listenerGuard();
+            return guard == null || limits.isEmpty()
+                    ? Outcome.CONTINUE
+                    : guard.explain(exchange, current().listenerNotes::add);
+        }
+
+        @Override
+        public boolean refuses(String listener, byte[] address) {
+            return false;
+        }
+
+        @Override
+        public void onMalformed(FilterContext exchange) {}
+    }
+
     /** The client's side of one request. */
     private final class Run extends DiscardingClientStream {
         private final CompletableFuture<ExplainReport> result = new CompletableFuture<>();
@@ -195,6 +227,7 @@ public final class DryRunner {
         private final String certificate;
         private final DryFilters filters;
         private final ByteBuf bytes;
+        private final List<String> listenerNotes = new ArrayList<>();
         private @Nullable Exchange running;
         private List<ExplainReport.Candidate> candidates = List.of();
         private List<ExplainReport.Avoided> avoided = List.of();
@@ -340,6 +373,9 @@ public final class DryRunner {
                             ? "The response comes from the cache."
                             : "The request goes to " + endpoint + " of " + upstream
                                     + (options.isEmpty() ? "." : " (" + String.join("; ", options) + ").");
+            if (!listenerNotes.isEmpty()) {
+                summary += " The client is " + String.join(", and ", listenerNotes) + ".";
+            }
             result.complete(new ExplainReport(
                     snapshot.revision(),
                     branches.isEmpty()

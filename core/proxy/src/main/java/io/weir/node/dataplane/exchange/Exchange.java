@@ -14,6 +14,7 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.upstream.BoundConnections;
 import io.weir.node.state.DenialFormat;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.McpCall;
 import io.weir.node.state.ModelUse;
 import io.weir.node.state.NodeResources;
@@ -206,6 +207,10 @@ public final class Exchange {
         beginTrace();
         record.headFault = problem.detail().isEmpty() ? null : problem.detail();
         request.from(client().peer().address(), client().settings().name());
+        ListenerGuard guard = loop.snapshots().current().routing().listenerGuard();
+        if (guard != null) {
+            guard.onMalformed(context);
+        }
         progress.keepAlive = false;
         respondWithProblem(problem);
     }
@@ -315,6 +320,9 @@ public final class Exchange {
         problem = problem == null ? RequestChecks.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
         progress.expectsContinue = expects && !DataPlaneProblems.BAD_EXPECTATION.equals(problem);
+        if (!passesListenerGuard(terms)) {
+            return;
+        }
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
         if (problem == null && request.hidesParent() && !match.isForwardedAsSent()) {
             rejectPath();
@@ -341,6 +349,17 @@ public final class Exchange {
             progress.accepted = true;
             runFilters();
         }
+    }
+
+    private boolean passesListenerGuard(ListenerState.Settings terms) {
+        ListenerGuard guard = snapshot.routing().listenerGuard();
+        if (guard == null || guard.onRequest(context) == Filter.Outcome.CONTINUE) {
+            return true;
+        }
+        // The connection of a proxy serves other clients too.
+        progress.keepAlive &= !guard.refuses(terms.name(), client().peer().address());
+        respondDenied();
+        return false;
     }
 
     /** As {@link #reject}, for a path that is acceptable only to some routes. */
@@ -753,6 +772,7 @@ public final class Exchange {
         record.requestId = requestId.bytes();
         record.requestIdLength = requestId.length();
         record.completeDenialReason();
+        context.recorded(record);
         loop.recorder().exchangeEnded(record);
     }
 

@@ -7,6 +7,7 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.CallContext;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamPlan;
@@ -87,6 +88,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     private @Nullable UpstreamPlan target;
     private @Nullable String stuckTo;
     private final List<Object> attachments = new ArrayList<>(0);
+    private final List<RecordObserver> recordObservers = new ArrayList<>(0);
     private @Nullable Runnable atEnd;
     private int timesSentElsewhere;
     private boolean once;
@@ -139,6 +141,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         cancelDelay();
         end();
         attachments.clear();
+        recordObservers.clear();
         failover = null;
     }
 
@@ -156,6 +159,19 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     public void attach(Object value) {
         attachments.removeIf(value.getClass()::isInstance);
         attachments.add(value);
+    }
+
+    @Override
+    public void onRecord(RecordObserver observer) {
+        if (!recordObservers.contains(observer)) {
+            recordObservers.add(observer);
+        }
+    }
+
+    void recorded(ExchangeRecord record) {
+        for (int i = 0; i < recordObservers.size(); i++) {
+            recordObservers.get(i).recorded(this, record);
+        }
     }
 
     @Override

@@ -32,6 +32,7 @@ public final class SentPathGuards {
             "concurrency",
             "mcp",
             "address",
+            "ban",
             "maintenance",
             "request-limits",
             "csrf",

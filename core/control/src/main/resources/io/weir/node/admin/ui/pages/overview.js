@@ -28,6 +28,7 @@ function View({ status, query, user }) {
     <${Heading} title="Overview" note=${status && `The whole cluster, as seen by ${status.node} (Weir ${status.version})`}><${PeriodPicker} period=${period} /><//>
     <${Loaded} result=${{ data: status }}>${() => html`
       <${Problems} status=${status} all=${query.problems === 'all'} />
+      ${status.notes && html`<p class="card">${status.notes.join(' ')}</p>`}
       ${status.rollouts?.map((rollout) => html`<${Rollout} key=${rollout.route} rollout=${rollout} user=${user} />`)}
       <${Rates} ...${{ status, period }} total=${series.data?.total} />
       <${Regions} regions=${status.regions} />`}

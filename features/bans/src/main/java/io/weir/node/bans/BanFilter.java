@@ -1,0 +1,217 @@
+package io.weir.node.bans;
+
+import io.weir.node.bans.decide.Ban;
+import io.weir.node.bans.decide.BanKey;
+import io.weir.node.bans.decide.Prefix;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.DryRun;
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.ListenerGuard;
+import io.weir.node.state.RuleMatches;
+import io.weir.node.state.decide.AddressSet;
+import io.weir.node.state.decide.AddressSet.IpNetwork;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.protocol.http.Problem;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Rejects the clients that one policy has banned, and reports the strikes of the others. No request waits for it. */
+final class BanFilter implements Filter, CoreContext.RecordObserver {
+    private static final Problem BANNED = Problem.of(403, "banned", "Temporarily banned");
+
+    private final BanPolicy policy;
+    private final Bans bans;
+    private final Map<String, AddressSet> proxies;
+    private final AddressSet allowed;
+    private final Set<String> allowedConsumers;
+    private final Set<String> words;
+    private final BitSet statuses = new BitSet();
+    private final boolean countsAttacks;
+
+    /** @param proxies the trusted ones, by listener */
+    BanFilter(BanPolicy policy, Bans bans, Map<String, AddressSet> proxies) {
+        this.policy = policy;
+        this.bans = bans;
+        this.proxies = proxies;
+        allowed = addresses(policy.allow());
+        allowedConsumers = Set.copyOf(policy.allowConsumers());
+        words = Set.copyOf(policy.on());
+        countsAttacks = words.contains(BanPolicy.WAF);
+        statuses.set(400, 500, words.contains(BanPolicy.CLIENT_ERRORS));
+        words.stream().filter(word -> word.matches("\\d+")).forEach(word -> statuses.set(Integer.parseInt(word)));
+    }
+
+    static AddressSet addresses(List<String> networks) {
+        return new AddressSet(networks.stream()
+                .flatMap(network -> IpNetwork.parse(network).stream())
+                .toList());
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        CoreContext.of(exchange).onRecord(this);
+        return enforce(exchange);
+    }
+
+    private Outcome enforce(FilterContext exchange) {
+        Ban ban = policy.terms().shadow() ? null : banOf(exchange);
+        if (ban == null) {
+            return Outcome.CONTINUE;
+        }
+        exchange.response()
+                .addHeader("Retry-After", Long.toString(Math.max(0, ban.until() - bans.now() - 1) / 1_000 + 1));
+        exchange.log().deniedBy(policy.name());
+        return exchange.deny(BANNED);
+    }
+
+    @Override
+    public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        Ban ban = DryRun.isReplay(exchange) ? null : banOf(exchange);
+        if (ban == null) {
+            return Outcome.CONTINUE;
+        }
+        note.accept("banned by " + policy.name() + (policy.terms().shadow() ? " in shadow mode" : "") + " until "
+                + Bans.time(ban.until()) + " (" + ban.reason() + ")");
+        return enforce(exchange);
+    }
+
+    private @Nullable Ban banOf(FilterContext exchange) {
+        if (!policy.byConsumer()) {
+            return banOf(exchange.head().listener(), exchange.head().clientAddress());
+        }
+        Identity caller = exchange.identity();
+        if (caller == null) {
+            return null;
+        }
+        Ban ban = bans.table()
+                .ofConsumer(
+                        policy.name(),
+                        policy.terms().shadow(),
+                        caller.consumer().key(),
+                        issuer(caller));
+        return ban != null && ban.holdsAt(bans.now()) && !isExempt(caller, exchange) ? ban : null;
+    }
+
+    private @Nullable Ban banOf(String listener, byte[] address) {
+        Ban ban = bans.table().ofAddress(policy.name(), policy.terms().shadow(), address);
+        return ban != null && ban.holdsAt(bans.now()) && !isExempt(listener, address) ? ban : null;
+    }
+
+    private boolean isExempt(String listener, byte[] address) {
+        AddressSet trusted = proxies.get(listener);
+        return allowed.contains(address) || trusted != null && trusted.contains(address);
+    }
+
+    /** All anonymous callers share one consumer, so one of them could get the others banned. */
+    private boolean isExempt(Identity caller, FilterContext exchange) {
+        return caller.method().equals("anonymous")
+                || caller.consumer().declared()
+                        && allowedConsumers.contains(caller.consumer().name())
+                || allowed.contains(exchange.head().clientAddress());
+    }
+
+    private static String issuer(Identity caller) {
+        return caller.consumer().declared()
+                ? ""
+                : caller.claims().get("iss") instanceof String issuer ? issuer : caller.method();
+    }
+
+    @Override
+    public void recorded(CoreContext exchange, ExchangeRecord record) {
+        String cause = BANNED.type().equals(record.problemType) ? null : cause(exchange, record);
+        BanKey key = cause == null || banOf(exchange) != null ? null : keyOf(exchange);
+        if (key != null) {
+            bans.strike(
+                    key,
+                    policy.terms(),
+                    record.route == null ? Objects.requireNonNull(cause) : cause + " on " + record.route.name());
+        }
+    }
+
+    /** Null if the response does not count. */
+    private @Nullable String cause(CoreContext exchange, ExchangeRecord record) {
+        RuleMatches matches = countsAttacks ? exchange.attached(RuleMatches.class) : null;
+        if (matches != null && matches.attack()) {
+            return BanPolicy.WAF;
+        }
+        int status = record.effectiveStatus();
+        String reason = record.denialReason == null ? record.problemType : record.denialReason.word();
+        boolean counts = statuses.get(status) || reason != null && words.contains(reason);
+        return !counts ? null : reason == null ? Integer.toString(status) : status + " " + reason;
+    }
+
+    /** Null if the client is not counted. */
+    private @Nullable BanKey keyOf(FilterContext exchange) {
+        if (policy.byConsumer()) {
+            Identity caller = exchange.identity();
+            return caller == null || isExempt(caller, exchange)
+                    ? null
+                    : new BanKey(policy.name(), true, caller.consumer().key(), issuer(caller));
+        }
+        byte[] address = exchange.head().clientAddress();
+        return isExempt(exchange.head().listener(), address) ? null : BanKey.of(policy.name(), Prefix.of(address));
+    }
+
+    /** The filters of the policies that listeners have. */
+    static final class OfListeners implements ListenerGuard {
+        private static final BanFilter[] NONE = {};
+
+        private final Map<String, BanFilter[]> byListener;
+
+        OfListeners(Map<String, BanFilter[]> byListener) {
+            this.byListener = Map.copyOf(byListener);
+        }
+
+        @Override
+        public boolean refuses(String listener, byte[] address) {
+            for (BanFilter filter : byListener.getOrDefault(listener, NONE)) {
+                if (!filter.policy.terms().shadow() && filter.banOf(listener, address) != null) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            for (BanFilter filter : filtersOf(exchange)) {
+                Outcome outcome =
+                        filter.policy.countsOnListener() ? filter.onRequest(exchange) : filter.enforce(exchange);
+                if (outcome != Outcome.CONTINUE) {
+                    return outcome;
+                }
+            }
+            return Outcome.CONTINUE;
+        }
+
+        @Override
+        public Outcome explain(FilterContext exchange, Consumer<String> note) {
+            for (BanFilter filter : filtersOf(exchange)) {
+                if (filter.explain(exchange, note) != Outcome.CONTINUE) {
+                    return Outcome.RESPONDED;
+                }
+            }
+            return Outcome.CONTINUE;
+        }
+
+        @Override
+        public void onMalformed(FilterContext exchange) {
+            for (BanFilter filter : filtersOf(exchange)) {
+                if (filter.policy.countsOnListener()) {
+                    CoreContext.of(exchange).onRecord(filter);
+                }
+            }
+        }
+
+        private BanFilter[] filtersOf(FilterContext exchange) {
+            return byListener.getOrDefault(exchange.head().listener(), NONE);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.weir.node.bans;
+
+import io.weir.node.admin.AuditLog;
+import io.weir.node.audit.ClusterAudit;
+import io.weir.node.bans.decide.Ban;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.ExpiredEntries;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.SharedEntries;
+import io.weir.node.consumers.ConsumerKeys;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.log.Command;
+import io.weir.node.state.Snapshot;
+import io.weir.node.support.ReplicationResult;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Keeps the {@link Bans} in the cluster's log. It belongs to the {@link NodeScope}, so bans hold while the node joins again. */
+final class ClusterBans implements BanStore {
+    /** Part of the stored format. Nodes of release 0.4.0 reject the policy, so nothing is written while one of them is a member. */
+    private static final String SET = "bans";
+
+    private final ClusterLog log;
+    private final Bans bans;
+    private final SharedEntries entries;
+    private final Supplier<Snapshot> snapshot;
+    private volatile NodeContext node;
+
+    private ClusterBans(NodeContext node) {
+        this.node = node;
+        snapshot = node.lasting().snapshot();
+        log = ClusterLog.get(node.system());
+        bans = new Bans(
+                this,
+                node.lasting().calls(),
+                NodeScope.of(node.system()).mailbox("weir-bans").scheduler(),
+                InstantSource.system());
+        entries = SharedEntries.startLasting(node.system(), SET, bans::changed);
+    }
+
+    static Bans start(NodeContext node) {
+        ClusterBans kept = NodeScope.of(node.system()).keep(ClusterBans.class, () -> new ClusterBans(node));
+        kept.node = node;
+        ExpiredEntries.of(node.system()).watch(kept.entries, kept.bans::forgotten);
+        node.beforeFirstRevision(kept.entries::whenCaughtUp);
+        return kept.bans;
+    }
+
+    @Override
+    public CompletionStage<Void> catchUp() {
+        return log.catchUp(ClusterLog.TIMEOUT);
+    }
+
+    @Override
+    public CompletionStage<ReplicationResult> put(Map<String, String> changes) {
+        return entries.putAll(changes);
+    }
+
+    @Override
+    public CompletionStage<Boolean> replace(Map<String, String> before, Map<String, String> changes) {
+        Command command = new Command(
+                Command.of(SET, before).changes(), Command.of(SET, changes).changes());
+        return log.write(command, log.withElection(ClusterLog.TIMEOUT))
+                .thenCompose(position -> position.isEmpty()
+                        ? CompletableFuture.completedFuture(false)
+                        : log.await(position.get(), ClusterLog.TIMEOUT).handle((applied, late) -> true));
+    }
+
+    @Override
+    public void audit(Ban ban) {
+        long revision = snapshot.get().revision();
+        List<String> lines = List.of(BanResource.describe(ban, node.get(ConsumerKeys.class)), ban.reason());
+        node.get(ClusterAudit.class)
+                .append(new AuditLog.Event(
+                        "policy:" + ban.key().policy(),
+                        AuditLog.POLICY,
+                        "",
+                        "POST",
+                        BanResource.PATH,
+                        200,
+                        "",
+                        revision,
+                        revision,
+                        lines));
+    }
+}
