@@ -64,8 +64,16 @@ final class ExplainCommands {
         return call.show(result, () -> {
             terminal.print(Json.text(result, "summary"));
             terminal.print("");
-            for (String field :
-                    List.of("listener", "certificate", "route", "consumer", "upstream", "endpoint", "problem")) {
+            for (String field : List.of(
+                    "listener",
+                    "certificate",
+                    "country",
+                    "asn",
+                    "route",
+                    "consumer",
+                    "upstream",
+                    "endpoint",
+                    "problem")) {
                 if (!Json.text(result, field).isEmpty()) {
                     terminal.print(String.format("%-13s%s", field + ":", Json.text(result, field)));
                 }

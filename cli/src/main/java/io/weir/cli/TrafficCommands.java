@@ -83,7 +83,7 @@ final class TrafficCommands {
                         TrafficCommands::usage,
                         new Option(
                                 "--by KEYS",
-                                "route (default), consumer, key, api, version, upstream, endpoint, method, status, outcome, region; with commas"),
+                                "route (default), consumer, key, api, version, upstream, endpoint, method, status, outcome, region, country, asn; with commas"),
                         FROM,
                         TO,
                         ZONE,
@@ -97,6 +97,8 @@ final class TrafficCommands {
                         new Option("--api NAME", "only this API"),
                         new Option("--key NAME", "only this API key; see weir key list"),
                         new Option("--region NAME", "only the requests to the nodes of this region"),
+                        new Option("--country CODE", "only the clients in this country"),
+                        new Option("--asn NUMBER", "only the clients in this autonomous system"),
                         new Option(
                                 "--outcome forwarded|cached|denied|unrouted|failed|local",
                                 "only requests that the gateway handled so"),
@@ -244,7 +246,9 @@ final class TrafficCommands {
                 "api",
                 "key",
                 "outcome",
-                "region");
+                "region",
+                "country",
+                "asn");
         if (call.format().equals("csv")) {
             Api.Response csv = call.api().send("GET", target + "&format=csv", Map.of(), "");
             call.terminal().printLines(csv.body());

@@ -168,8 +168,17 @@ public final class Access {
     private static Grant ofGuard(Policy policy) {
         if (policy instanceof AddressPolicy address) {
             return Grant.ANYONE.with(Stream.of(
-                            Condition.of(Kind.ADDRESS, address.allow()),
-                            Condition.of(Kind.ADDRESS, address.deny()).not())
+                            Condition.of(
+                                    Kind.ADDRESS,
+                                    address.allow().stream()
+                                            .map(AddressPolicy::shown)
+                                            .toList()),
+                            Condition.of(
+                                            Kind.ADDRESS,
+                                            address.deny().stream()
+                                                    .map(AddressPolicy::shown)
+                                                    .toList())
+                                    .not())
                     .filter(condition -> !condition.values().isEmpty())
                     .toList());
         }

@@ -54,6 +54,7 @@ public final class ConfigDiff {
         compareDefault("parts", before.parts(), after.parts());
         compareDefault("currency", before.currency(), after.currency());
         compareDefault("scope", before.scope(), after.scope());
+        compareDefault("geo", before.asWritten().geo(), after.asWritten().geo());
     }
 
     private void compareDefault(String field, Object before, Object after) {

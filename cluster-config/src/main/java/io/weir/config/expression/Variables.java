@@ -18,6 +18,8 @@ public final class Variables {
     public static final String SECURE = "request.secure";
     public static final String ROUTE = "route.name";
     public static final String ADDRESS = "client.address";
+    public static final String COUNTRY = "client.country";
+    public static final String ASN = "client.asn";
     public static final String CONSUMER = "consumer.name";
     public static final String GROUPS = "consumer.groups";
     public static final String PLAN = "consumer.plan";
@@ -40,6 +42,8 @@ public final class Variables {
             SECURE,
             ROUTE,
             ADDRESS,
+            COUNTRY,
+            ASN,
             CONSUMER,
             GROUPS,
             PLAN,
@@ -87,6 +91,8 @@ public final class Variables {
                 Map.entry(Variables.SECURE, SimpleType.BOOL),
                 Map.entry(Variables.ROUTE, SimpleType.STRING),
                 Map.entry(Variables.ADDRESS, SimpleType.STRING),
+                Map.entry(Variables.COUNTRY, SimpleType.STRING),
+                Map.entry(Variables.ASN, SimpleType.INT),
                 Map.entry(Variables.CONSUMER, SimpleType.STRING),
                 Map.entry(Variables.GROUPS, TEXTS),
                 Map.entry(Variables.PLAN, SimpleType.STRING),

@@ -1,16 +1,42 @@
 package io.weir.config.model;
 
+import io.weir.protocol.hash.Sha256;
+import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
  * Rejects client addresses in {@code deny} and, unless {@code allow} is empty, those outside it.
  *
- * @param allow networks (CIDR), or {@code file:PATH} with one per line
+ * @param allow networks (CIDR), {@code country:CODE}, {@code asn:NUMBER}, or lists: {@code file:PATH}, a URL, or {@code env:NAME} of a URL
  * @param deny in the same format
+ * @param refresh the time between downloads of a list
  */
-public record AddressPolicy(String name, List<String> allow, List<String> deny) implements Policy {
+public record AddressPolicy(String name, List<String> allow, List<String> deny, Duration refresh) implements Policy {
+    public static final Duration REFRESH = Duration.ofHours(1);
+
+    public AddressPolicy(String name, List<String> allow, List<String> deny) {
+        this(name, allow, deny, REFRESH);
+    }
+
     public AddressPolicy {
         allow = List.copyOf(allow);
         deny = List.copyOf(deny);
+    }
+
+    public static boolean isUrl(String entry) {
+        return entry.regionMatches(true, 0, "http://", 0, 7) || entry.regionMatches(true, 0, "https://", 0, 8);
+    }
+
+    public static boolean isDownloaded(String entry) {
+        return isUrl(entry) || entry.startsWith("env:");
+    }
+
+    /** The entry for messages. A short digest takes the place of a URL's query, which may have a key. */
+    public static String shown(String entry) {
+        int query = isUrl(entry) ? entry.indexOf('?') : -1;
+        return query < 0
+                ? entry
+                : entry.substring(0, query) + "?#" + HexFormat.of().formatHex(Sha256.of(entry), 0, 3);
     }
 }

@@ -1,9 +1,10 @@
 package io.weir.config.model;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The request attribute used as a key: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
+ * The request attribute used as a key: {@code consumer}, {@code address}, {@code country}, {@code asn}, {@code header:NAME}, {@code query:NAME},
  * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME}, {@code group:PATTERN}, {@code metadata:NAME}, {@code route} (one key for each route) or {@code all} (one key for all routes). Limits also take {@code mcp-method} and
  * {@code mcp-tool}, with or without a name, and then apply only to the requests that have such a method or tool.
  *
@@ -23,7 +24,9 @@ public record RequestKey(Kind kind, String name) {
         MCP_TOOL,
         ALL,
         GROUP,
-        METADATA
+        METADATA,
+        COUNTRY,
+        ASN
     }
 
     public static final RequestKey CONSUMER = new RequestKey(Kind.CONSUMER, "");
@@ -39,6 +42,13 @@ public record RequestKey(Kind kind, String name) {
     /** Whether the key requires an authenticated consumer. */
     public boolean requiresConsumer() {
         return kind == Kind.CONSUMER || kind == Kind.CLAIM || kind == Kind.GROUP || kind == Kind.METADATA;
+    }
+
+    /** What the key needs from a database. */
+    public Optional<Geo.Attribute> geoAttribute() {
+        return kind == Kind.COUNTRY
+                ? Optional.of(Geo.Attribute.COUNTRY)
+                : kind == Kind.ASN ? Optional.of(Geo.Attribute.ASN) : Optional.empty();
     }
 
     /** Whether the key requires the policy {@code mcp}. */

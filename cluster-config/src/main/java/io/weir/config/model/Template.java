@@ -97,6 +97,8 @@ public record Template(List<Part> parts) {
             /** A table of {@code maps}. */
             MAP("map.", true),
             CLIENT_ADDRESS("client.address", false),
+            CLIENT_COUNTRY("client.country", false),
+            CLIENT_ASN("client.asn", false),
             API_NAME("api.name", false),
             API_VERSION("api.version", false),
             RESPONSE_HEADER("response.header.", true),

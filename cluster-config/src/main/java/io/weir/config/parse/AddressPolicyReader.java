@@ -2,8 +2,10 @@ package io.weir.config.parse;
 
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.parse.PolicyKind.Rule;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads the policy {@code address}. */
 public final class AddressPolicyReader {
@@ -12,6 +14,11 @@ public final class AddressPolicyReader {
             ValueParsers.NETWORK + ", or file:PATH of a list of them",
             ValueTypes.NETWORK_SYNTAX,
             ValueTypes.FILE_SYNTAX);
+
+    private static final ValueType<String> CLIENTS = GeoReader.withEntries(NETWORKS.parsedBy(
+                    AddressPolicyReader::networksOrUrl,
+                    NETWORKS.expected() + ", or its URL without a user, or env:NAME of its URL")
+            .also(new Syntax.Text("URL, `env:NAME`", "(?:[Hh][Tt][Tt][Pp][Ss]?://|env:).+")));
 
     public static final PolicyKind<AddressPolicy> KIND = PolicyKind.of(
                     "address",
@@ -26,11 +33,19 @@ public final class AddressPolicyReader {
     static AddressPolicy read(String name, MappingReader fields) {
         List<String> allow = fields.about(
                         "Only clients in these networks are served, and all"
-                                + " others get 403. A file has a list of networks.",
+                                + " others get 403. A file or URL has a list of networks.",
                         "every address")
-                .words("allow", NETWORKS);
+                .words("allow", CLIENTS);
         List<String> deny = fields.about("Clients in these networks get 403. The policy needs `allow`, `deny` or both.")
-                .words("deny", NETWORKS);
+                .words("deny", CLIENTS);
+        Duration refresh = fields.about("How often each node downloads the lists that have a URL.")
+                .duration("refresh", AddressPolicy.REFRESH, Duration.ofSeconds(1));
+        if (fields.has("refresh")
+                && Stream.concat(allow.stream(), deny.stream()).noneMatch(AddressPolicy::isDownloaded)) {
+            fields.mistake("refresh", "has no effect without a URL", "no refresh: files are read when they change");
+        }
+        GeoReader.checkEntries(fields, "allow", allow);
+        GeoReader.checkEntries(fields, "deny", deny);
         fields.end();
         if (!fields.has("allow") && !fields.has("deny")) {
             fields.mistakes().add(fields.place(), "has neither allow nor deny", "at least one of them");
@@ -41,7 +56,14 @@ public final class AddressPolicyReader {
                 fields.mistake(field, "is empty", "at least one network, or omit the field");
             }
         }
-        return new AddressPolicy(name, allow, deny);
+        return new AddressPolicy(name, allow, deny, refresh);
+    }
+
+    private static Optional<String> networksOrUrl(String text) {
+        if (text.startsWith("env:")) {
+            return ValueParsers.secretRef(text).map(Object::toString);
+        }
+        return AddressPolicy.isUrl(text) ? ServerUrls.any(text).map(Object::toString) : networks(text);
     }
 
     static Optional<String> networks(String text) {

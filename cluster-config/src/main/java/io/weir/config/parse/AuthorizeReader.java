@@ -129,6 +129,7 @@ public final class AuthorizeReader {
                 .value("cel", ValueType.text("expression in CEL", Optional::of, CEL));
         return text.map(said -> {
             Expression.Checked checked = Expression.check(said);
+            checked.variables().forEach(name -> GeoReader.noteVariable(name, fields.mistakes(), fields.place("cel")));
             checked.mistakes().forEach(mistake -> fields.mistake("cel", mistake, CEL));
             return checked.mistakes().isEmpty() ? new AccessRule.Cel(said, checked.variables()) : NOBODY;
         });

@@ -152,7 +152,7 @@ public final class ConfigReader {
                 plans,
                 webhooks,
                 backups,
-                defaults);
+                defaults.withGeo(GeoReader.checked(defaults.geo(), reading.mistakes())));
     }
 
     /** Reads {@code defaults}. */
@@ -174,7 +174,8 @@ public final class ConfigReader {
                                 ValueType.matching(
                                         "name", Pattern.compile("[A-Za-z]{1,20}"), "letters, such as USD or credits"),
                                 ""),
-                ReachReader.ofDefaults(fields));
+                ReachReader.ofDefaults(fields),
+                GeoReader.ofDefaults(fields));
         fields.reserved("timeouts", "limits", "policies", "retry").end();
         return defaults;
     }

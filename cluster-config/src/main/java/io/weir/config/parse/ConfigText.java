@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.SyntaxNode.ListItemSink;
@@ -138,7 +139,10 @@ public final class ConfigText {
                             .toList());
         }
         if (!(value instanceof SyntaxNode.Mapping mapping)) {
-            return value;
+            String text = SyntaxNodes.text(value);
+            boolean listWithKey =
+                    (field.equals("allow") || field.equals("deny")) && AddressPolicy.isUrl(text) && text.contains("?");
+            return listWithKey ? hidden(value) : value;
         }
         // The rules of API versions have the name in `at`, and the list form of conditions in `name`.
         SyntaxNode.Entry at = mapping.entries().get(LITERALS.contains(field) ? "name" : "at");

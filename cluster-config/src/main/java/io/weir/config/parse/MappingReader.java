@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.JsonSource;
+import io.weir.config.model.RequestKey;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.SyntaxNode.Entry;
@@ -226,6 +227,9 @@ public final class MappingReader {
             return Optional.empty();
         }
         Optional<T> value = tree instanceof Scalar scalar ? type.apply(scalar.text()) : Optional.empty();
+        if (value.orElse(null) instanceof RequestKey key) {
+            noteNeed(key, place(field));
+        }
         if (value.isEmpty()) {
             mistake(
                     field,
@@ -341,10 +345,17 @@ public final class MappingReader {
         declareScalar(at, type);
         Optional<T> word =
                 item instanceof Scalar scalar && !scalar.absent() ? type.apply(scalar.text()) : Optional.empty();
+        if (word.orElse(null) instanceof RequestKey key) {
+            noteNeed(key, new ConfigLocation(item.at(), at));
+        }
         if (word.isEmpty()) {
             reading.mistakes().add(new ConfigLocation(item.at(), at), "is " + item.kind(), type.expected());
         }
         return word;
+    }
+
+    private void noteNeed(RequestKey key, ConfigLocation at) {
+        key.geoAttribute().ifPresent(attribute -> mistakes().needs(attribute, at));
     }
 
     /** A list of scalars; invalid ones are omitted. */

@@ -1,11 +1,14 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.Geo;
 import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ParseResult.Mistake;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
@@ -24,6 +27,7 @@ public final class Mistakes {
 
     private final String file;
     private final List<Mistake> found = new ArrayList<>();
+    private final Map<Geo.Attribute, ConfigLocation> geoNeeds = new HashMap<>();
     private String part = "";
 
     Mistakes(String file) {
@@ -52,6 +56,16 @@ public final class Mistakes {
             found.add(new Mistake(
                     source(at.part().isEmpty() ? part : at.part()), at.line(), at.column(), path, message, expected));
         }
+    }
+
+    /** Notes what is an error unless the configuration has a database, which may be declared later. */
+    void needs(Geo.Attribute attribute, ConfigLocation place) {
+        geoNeeds.putIfAbsent(attribute, place);
+    }
+
+    /** With the place of the first use. */
+    Map<Geo.Attribute, ConfigLocation> geoNeeds() {
+        return geoNeeds;
     }
 
     /** Whether the limit is reached, so that further errors are discarded. */

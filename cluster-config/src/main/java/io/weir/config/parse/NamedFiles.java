@@ -46,7 +46,8 @@ public final class NamedFiles {
         }
     }
 
-    private static Charset charset(byte[] bytes) {
+    /** The encoding of a text that begins with these bytes. Two are enough. */
+    public static Charset charset(byte[] bytes) {
         if (bytes.length < 2) {
             return StandardCharsets.UTF_8;
         }

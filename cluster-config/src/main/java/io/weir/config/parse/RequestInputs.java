@@ -20,8 +20,15 @@ import java.util.TreeSet;
  * @param query parameter names
  * @param groups whether groups of the route's regular expressions are read
  * @param metadata whether the consumer's metadata is read
+ * @param country whether the client's country is read
+ * @param asn whether the client's ASN is read
  */
-public record RequestInputs(Set<String> headers, Set<String> query, boolean groups, boolean metadata) {
+public record RequestInputs(
+        Set<String> headers, Set<String> query, boolean groups, boolean metadata, boolean country, boolean asn) {
+    public RequestInputs(Set<String> headers, Set<String> query, boolean groups, boolean metadata) {
+        this(headers, query, groups, metadata, false, false);
+    }
+
     public RequestInputs(Set<String> headers, Set<String> query, boolean groups) {
         this(headers, query, groups, false);
     }
@@ -60,7 +67,9 @@ public record RequestInputs(Set<String> headers, Set<String> query, boolean grou
                 Set.copyOf(headers),
                 Set.copyOf(query),
                 reads(policies, Variable.Kind.MATCH),
-                reads(policies, Variable.Kind.CONSUMER_METADATA));
+                reads(policies, Variable.Kind.CONSUMER_METADATA),
+                reads(policies, Variable.Kind.CLIENT_COUNTRY),
+                reads(policies, Variable.Kind.CLIENT_ASN));
     }
 
     private static boolean reads(Collection<? extends Policy> policies, Variable.Kind kind) {

@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.change.SharedItems;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Geo;
 import io.weir.config.size.HeapGuard;
 import java.util.Map;
 import java.util.Optional;
@@ -53,9 +54,14 @@ public final class RevisionReader {
         ListOffsets.Shortened<ListId> shortened = before.offsets().shorten(text);
         ReadContext reading = ReadContext.tolerant(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start(), before, shortened.runs());
+        // Reused items are not read, so their needs are taken over. One that has gone is harmless with the same
+        // databases.
+        Geo geo = before.document().defaults().geo();
+        geo.required().forEach(attribute -> reading.mistakes().needs(attribute, ConfigLocation.NOWHERE));
         return ConfigReader.read(shortened.text(), fileName, reading, lists)
                 .document()
                 .filter(document -> lists.isWhole())
+                .filter(document -> document.defaults().geo().databases().equals(geo.databases()))
                 .map(document -> new ParsedText(SharedItems.of(live, document), lists.offsets(text)));
     }
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Reads one of {@code routes}. */
 final class RouteReader {
+    private static final ValueType<String> CLIENTS = GeoReader.withEntries(ValueTypes.NETWORK);
     private static final int MAX_PRIORITY = 1_000_000;
     private static final int MAX_RANK = 1_000_000_000;
     /** A {@code not} within a {@code not} is a second condition for one field. */
@@ -198,10 +199,10 @@ final class RouteReader {
                         "sites",
                         ValueTypes.NAME.expecting("a site's name")),
                 fields.about(
-                                "The networks in which the [client's"
+                                "The networks or [countries](reference/geo.md) in which the [client's"
                                         + " address](reference/listeners.md#client-address) must be.",
                                 "every client")
-                        .oneOrMore("address", ValueTypes.NETWORK),
+                        .oneOrMore("address", CLIENTS),
                 fields.about(
                                 "The scheme of the request. Behind a `trusted`"
                                         + " proxy, `X-Forwarded-Proto` counts too.",
@@ -217,6 +218,7 @@ final class RouteReader {
         if (extras.strictMethods() && !fields.has("methods")) {
             fields.mistake("strict-methods", "has no effect without methods", "both");
         }
+        GeoReader.checkEntries(fields, "address", extras.addresses());
         if (fields.isEmptyList("address")) {
             fields.mistake("address", "is empty", "at least one network, or omit the field");
         }

@@ -102,6 +102,7 @@ public final class TemplateReader {
         int bar = within.indexOf('|');
         String word = bar < 0 ? within : within.substring(0, bar);
         Optional<Variable> variable = Variable.of(word).filter(this::hasValidName);
+        GeoReader.noteVariable(word, mistakes, place);
         if (variable.isEmpty()) {
             mistake("has an unknown variable {" + word + "}" + suggestion(word), expected());
         } else if (variable.get().kind() == Variable.Kind.MAP

@@ -42,7 +42,7 @@ public final class ValueParsers {
     public static final String DATE = "a date, e.g. 2027-01-31";
     public static final String INSTANT = "a date or a time in UTC, e.g. 2027-01-31 or 2027-01-31T12:00:00Z";
     public static final String KEY =
-            "consumer, address, route, all, header:NAME, cookie:NAME, query:NAME, path:PARAMETER, claim:NAME, group:PATTERN or metadata:NAME";
+            "consumer, address, route, all, country, asn, header:NAME, cookie:NAME, query:NAME, path:PARAMETER, claim:NAME, group:PATTERN or metadata:NAME";
     public static final String LIMIT_KEY =
             KEY + "; with an mcp policy also mcp-method, mcp-method:NAME, mcp-tool or mcp-tool:NAME";
     public static final String SECRET = "file:PATH or env:NAME";
@@ -269,6 +269,8 @@ public final class ValueParsers {
                 case "address" -> Optional.of(RequestKey.ADDRESS);
                 case "mcp-method" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_METHOD, ""));
                 case "mcp-tool" -> Optional.of(new RequestKey(RequestKey.Kind.MCP_TOOL, ""));
+                case "country" -> Optional.of(new RequestKey(RequestKey.Kind.COUNTRY, ""));
+                case "asn" -> Optional.of(new RequestKey(RequestKey.Kind.ASN, ""));
                 case "route" -> Optional.of(RequestKey.ROUTE);
                 case "all" -> Optional.of(new RequestKey(RequestKey.Kind.ALL, ""));
                 default -> Optional.empty();

@@ -20,7 +20,8 @@ public final class ValueTypes {
     /** The pattern of a host's name or address. */
     private static final String HOST_NAME = "(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+\\])";
 
-    private static final String REQUEST_KEY = "consumer|address|(?:header|cookie|query|path|claim|group|metadata):\\S+";
+    private static final String REQUEST_KEY =
+            "consumer|address|country|asn|(?:header|cookie|query|path|claim|group|metadata):\\S+";
 
     static final Syntax FILE_SYNTAX = new Text("`file:PATH`", "file:[\\s\\S]+");
     static final Syntax RATE_SYNTAX = new Text("rate", "\\s*\\d+(?:\\.\\d+)?\\s*/\\s*(?:s|m|min|h|d)\\s*");

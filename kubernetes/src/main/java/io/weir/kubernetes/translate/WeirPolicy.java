@@ -144,7 +144,8 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
         if (secret.matches() && takesSecret(path, field)) {
             return Json.node(secrets.apply(secret));
         }
-        if (REFERENCE.matcher(value.asText()).matches()) {
+        if (REFERENCE.matcher(value.asText()).matches()
+                || (path.startsWith("address.") && value.asText().contains("://"))) {
             throw Problem.unsupported(
                     path
                             + " refers to something outside of the namespace; expected a value, or secret:NAME/KEY in a field for secrets");

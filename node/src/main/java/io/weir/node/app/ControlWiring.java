@@ -86,6 +86,7 @@ final class ControlWiring {
                                 NodeContext.Lasting.class,
                                 new NodeContext.Lasting(LastingCalls.over(system, calls), process::snapshot, telemetry))
                         .with(HttpCalls.class, outbound)
+                        .with(HttpCalls.Downloads.class, outbound)
                         .with(S3Store.Http.class, outbound::send)
                         .with(Sealer.class, sealing)
                         .with(Telemetry.class, telemetry)

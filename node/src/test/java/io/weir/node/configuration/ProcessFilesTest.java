@@ -39,7 +39,7 @@ class ProcessFilesTest {
         try (ProcessCluster cluster = ProcessCluster.start(folder, 2, DOCUMENT, "1:weir.node.document-mode=always")) {
             Files.writeString(list, "\ufeff127.0.0.1 # here\r\n\r\n", StandardCharsets.UTF_16LE);
             awaitOnAll(cluster, "address-denied");
-            awaitLog(cluster, 0, "files of revision 1 were read again: [" + list);
+            awaitLog(cluster, 0, "file:deny.txt is in use; entries: 1");
             Files.writeString(list, "192.0.2.0/24\noops\n");
             awaitLog(cluster, 0, "deny.txt:2");
             assertThat(body(cluster, 0)).contains("address-denied");

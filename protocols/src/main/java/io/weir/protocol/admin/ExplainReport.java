@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param routes the chosen route, then those that come closest
  * @param avoided the endpoints of the upstream that get less than their weight, or nothing
  * @param backendRequest as HTTP/1.1
+ * @param country of the client, or {@code unknown}; empty without a database
+ * @param asn of the client, in the same way
  */
 @Schema(name = "Explanation")
 public record ExplainReport(
@@ -27,7 +29,9 @@ public record ExplainReport(
         String upstream,
         String endpoint,
         List<Avoided> avoided,
-        String backendRequest) {
+        String backendRequest,
+        String country,
+        String asn) {
     public ExplainReport withBackendRequest(String request) {
         return new ExplainReport(
                 revision,
@@ -43,7 +47,9 @@ public record ExplainReport(
                 upstream,
                 endpoint,
                 avoided,
-                request);
+                request,
+                country,
+                asn);
     }
 
     /** An endpoint that gets less than its weight, or nothing. */

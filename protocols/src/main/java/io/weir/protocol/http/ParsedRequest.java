@@ -1,6 +1,8 @@
 package io.weir.protocol.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** The standard {@link RequestHead}, parsed from bytes. Reused across requests; not thread-safe. */
 public final class ParsedRequest implements RequestHead {
@@ -31,6 +33,16 @@ public final class ParsedRequest implements RequestHead {
     private int sentLength;
     private byte[] clientAddress = NO_ADDRESS;
     private String listener = "";
+
+    private ClientLocation.@Nullable Locator locator;
+
+    /** Of this request, once it was asked for. */
+    private @Nullable ClientLocation location;
+
+    /** The next request usually has the same client. */
+    private @Nullable LookUp lastLookUp;
+
+    private record LookUp(ClientLocation.Locator locator, int version, byte[] address, ClientLocation found) {}
 
     /** Selects headers by the name in {@code buffer[start, end)}. */
     public interface NameTest {
@@ -77,6 +89,7 @@ public final class ParsedRequest implements RequestHead {
     public void from(byte[] address, String listenerName) {
         clientAddress = address;
         listener = listenerName;
+        location = null;
         site = "";
         over(false, false);
     }
@@ -120,6 +133,39 @@ public final class ParsedRequest implements RequestHead {
     /** The client behind a trusted proxy. {@code address} is kept, not copied. */
     public void forwardedFor(byte[] address) {
         clientAddress = address;
+        location = null;
+    }
+
+    /** @param databases null if there are none */
+    public void locateWith(ClientLocation.@Nullable Locator databases) {
+        locator = databases;
+    }
+
+    /** For a repetition of {@code first}, whose response is stored under the location that it had. */
+    public void locateAs(ParsedRequest first) {
+        locator = first.locator;
+        location = first.location;
+    }
+
+    @Override
+    public ClientLocation clientLocation() {
+        if (location == null) {
+            location = locator == null ? ClientLocation.NOWHERE : lookUp(locator);
+        }
+        return location;
+    }
+
+    private ClientLocation lookUp(ClientLocation.Locator databases) {
+        int version = databases.version();
+        LookUp last = lastLookUp;
+        if (last == null
+                || last.locator != databases
+                || last.version != version
+                || !Arrays.equals(last.address, clientAddress)) {
+            last = new LookUp(databases, version, clientAddress, databases.locate(clientAddress));
+            lastLookUp = last;
+        }
+        return last.found;
     }
 
     /**

@@ -88,6 +88,11 @@ public interface RequestHead {
     /** The address of the client, after trusted forwarding was resolved: 4 or 16 bytes; not to be modified. */
     byte[] clientAddress();
 
+    /** The country and network of {@link #clientAddress}. The first call looks them up. */
+    default ClientLocation clientLocation() {
+        return ClientLocation.NOWHERE;
+    }
+
     /** Name of the listener that the connection came in on. */
     String listener();
 

@@ -2,6 +2,7 @@ package io.weir.node.configuration;
 
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.Configuration;
@@ -47,6 +48,10 @@ final class ConfigProposer {
     private static final Duration TIMEOUT_PER_MEBIBYTE = Duration.ofSeconds(2);
     private static final Duration PATIENCE_PER_CERTIFICATE = Duration.ofMillis(2);
     private static final Duration PATIENCE_PER_OPERATION = Duration.ofMillis(20);
+    /** Longer than the first download of a list. */
+    private static final Duration PATIENCE_PER_SOURCE = Duration.ofSeconds(15);
+
+    private static final int MAX_SOURCES = 3;
     private static final int MAX_OPERATIONS = 1_500;
     private static final Duration REPLY_GRACE = Duration.ofMillis(800);
     /** Others wait this long for a node that redoes a stale change, or a faster node could overtake it for ever. */
@@ -105,6 +110,25 @@ final class ConfigProposer {
         return outcome;
     }
 
+    /** The address lists and databases that nodes have yet to load. */
+    private long newSources(GatewayConfig next) {
+        Set<String> loaded = sources(liveState.live().document()).collect(Collectors.toSet());
+        return sources(next)
+                .distinct()
+                .filter(name -> !loaded.contains(name))
+                .limit(MAX_SOURCES)
+                .count();
+    }
+
+    private static Stream<String> sources(GatewayConfig document) {
+        Stream<String> lists = document.policies().stream()
+                .flatMap(policy -> policy instanceof AddressPolicy address
+                        ? Stream.concat(address.allow().stream(), address.deny().stream())
+                        : Stream.empty())
+                .filter(entry -> entry.startsWith("file:") || AddressPolicy.isDownloaded(entry));
+        return Stream.concat(lists, document.defaults().geo().databases().stream());
+    }
+
     private synchronized void dequeue() {
         queued--;
     }
@@ -137,6 +161,8 @@ final class ConfigProposer {
             // Nodes must parse, compile and store the configuration.
             timeout = log.roundTrips()
                     .extend(DECISION_TIMEOUT, ROUND_TRIPS)
+                    .plus(PATIENCE_PER_SOURCE.multipliedBy(
+                            newSources(proposal.configuration().document())))
                     .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
                     .plus(PATIENCE_PER_OPERATION.multipliedBy(
                             describedRoutes(proposal.configuration().document())))

@@ -3,6 +3,7 @@ package io.weir.node.configuration;
 import io.weir.config.change.SecretRecipients;
 import io.weir.config.change.SecretRecipients.Recipient;
 import io.weir.config.change.TextDiff;
+import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
@@ -74,7 +75,7 @@ public final class PartAccess {
     static void check(AdminCaller caller, GatewayConfig before, GatewayConfig after) {
         if (!(before.listeners().equals(after.listeners())
                 && before.certificates().equals(after.certificates())
-                && before.defaults().equals(after.defaults()))) {
+                && before.defaults().asWritten().equals(after.defaults().asWritten()))) {
             throw denied(caller, "change listeners, certificates or defaults");
         }
         if (!before.backups().equals(after.backups())) {
@@ -146,6 +147,7 @@ public final class PartAccess {
             for (PartText.Item item : part.items(section)) {
                 if (section.equals("upstreams")
                         || item.json().contains("\"root\"")
+                        || section.equals("policies") && item.json().contains("://")
                         || REFERENCES.stream().anyMatch(item.json()::contains)) {
                     Set<String> own = new TreeSet<>();
                     collect(item.value(), section, own);
@@ -175,6 +177,7 @@ public final class PartAccess {
         String text = SyntaxNodes.text(value);
         if (REFERENCES.stream().anyMatch(text.strip()::startsWith)
                 || field.equals("routes.files.root")
+                || field.startsWith("policies.address.") && AddressPolicy.isUrl(text)
                 || field.startsWith("upstreams.") && field.endsWith(".tls.certificate")) {
             found.add(text + " in " + field.replace("endpoints.address", "endpoints"));
         }

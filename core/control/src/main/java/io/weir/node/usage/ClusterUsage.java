@@ -110,7 +110,9 @@ public final class ClusterUsage implements AutoCloseable {
         STATUS,
         KEY,
         OUTCOME,
-        REGION
+        REGION,
+        COUNTRY,
+        ASN
     }
 
     /** What the gateway did with a request. {@code LOCAL} is any other response of its own, such as a file or a redirect. {@code UNROUTED} requests have lost their route in a recent change. */
@@ -177,6 +179,10 @@ public final class ClusterUsage implements AutoCloseable {
 
         public boolean uses(Dimension dimension) {
             return by.contains(dimension) || where.containsKey(dimension);
+        }
+
+        boolean usesLocations() {
+            return uses(Dimension.COUNTRY) || uses(Dimension.ASN);
         }
 
         boolean usesConsumers() {

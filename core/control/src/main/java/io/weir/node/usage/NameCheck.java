@@ -104,7 +104,7 @@ public final class NameCheck {
                 config.consumers().stream()
                         .flatMap(consumer -> consumer.apiKeys().stream())
                         .map(Consumer.ApiKey::id);
-            case ENDPOINT, METHOD, STATUS, OUTCOME, REGION -> Stream.empty();
+            case ENDPOINT, METHOD, STATUS, OUTCOME, REGION, COUNTRY, ASN -> Stream.empty();
         };
     }
 

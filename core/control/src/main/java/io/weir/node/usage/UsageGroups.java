@@ -74,7 +74,9 @@ final class UsageGroups {
      * @param start of the table's period
      */
     void add(long time, long start, byte[] table) throws IOException {
-        UsageTable.Decoded decoded = UsageTable.read(table, selection.usesConsumers());
+        UsageTable.Decoded decoded = selection.usesLocations()
+                ? UsageTable.readLocations(table)
+                : UsageTable.read(table, selection.usesConsumers());
         decoded.forEach((key, counts) -> {
             counts.last = Math.max(counts.last, start);
             add(time, decoded.region(), key, counts);

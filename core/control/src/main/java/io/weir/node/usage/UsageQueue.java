@@ -8,6 +8,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.usage.ClusterUsage.Outcome;
+import io.weir.protocol.http.RequestHead;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
@@ -47,7 +48,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
     }
 
     private static final class Chunk {
-        static final int TEXTS = 10;
+        static final int TEXTS = 12;
         static final int NUMBERS = 5;
 
         final String[] texts = new String[CHUNK * TEXTS];
@@ -119,6 +120,13 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         texts[at + 6] = exchange.stalled ? "" : CLASSES[Math.min(5, status / 100)];
         texts[at + 7] = exchange.apiKey == null ? "" : exchange.apiKey;
         texts[at + 8] = outcome.word;
+        RequestHead head = exchange.head;
+        texts[at + 10] = head != null && exchange.geo.countsCountries()
+                ? head.clientLocation().countryText()
+                : "";
+        texts[at + 11] = head != null && exchange.geo.countsNetworks()
+                ? head.clientLocation().asnText()
+                : "";
         texts[at + 9] = route != null && route.billed() && exchange.consumer != null && isServed(outcome, route)
                 ? exchange.consumer.plan()
                 : "";
@@ -148,7 +156,9 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
                     texts[at + 5],
                     texts[at + 6],
                     texts[at + 7],
-                    texts[at + 8]);
+                    texts[at + 8],
+                    texts[at + 10],
+                    texts[at + 11]);
             String plan = texts[at + 9];
             at = slot * Chunk.NUMBERS;
             to.add(

@@ -17,6 +17,7 @@ import io.weir.node.usage.ClusterUsage.Selection;
 import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
+import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.value.Unicode;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -224,7 +225,12 @@ public final class UsageResource implements AdminExtension {
         Optional.ofNullable(where.get(Dimension.OUTCOME))
                 .filter(text -> !text.isEmpty())
                 .ifPresent(text -> word("outcome", text, List.of(ClusterUsage.Outcome.values())));
-        return new Selection(
+        where.computeIfPresent(
+                Dimension.COUNTRY, (dimension, code) -> code.length() == 2 ? code.toUpperCase(Locale.ROOT) : code);
+        where.computeIfPresent(Dimension.ASN, (dimension, number) -> number.replaceFirst("(?i)^AS", ""));
+        checkLocation("country", where.getOrDefault(Dimension.COUNTRY, ""), "(?!UK)[A-Z]{2}", "a code such as GB");
+        checkLocation("asn", where.getOrDefault(Dimension.ASN, ""), "\\d{1,10}", "a number");
+        Selection selection = new Selection(
                 Stream.of(call.query("by").orElse("").split(",", -1))
                         .filter(text -> !text.isBlank())
                         .map(text -> word("by", text.strip(), DIMENSIONS))
@@ -233,6 +239,18 @@ public final class UsageResource implements AdminExtension {
                 where,
                 word("sort", call.query("sort").orElse("requests"), List.of(ClusterUsage.Sort.values())),
                 call.number("top", 1, 50_000, Integer.MAX_VALUE));
+        if (selection.usesLocations() && (selection.usesConsumers() || selection.uses(Dimension.ENDPOINT))) {
+            throw AdminException.badRequest(
+                    "by", "Usage by country and ASN is not kept by consumer, key or endpoint.", "one of the two");
+        }
+        return selection;
+    }
+
+    private static void checkLocation(String field, String value, String pattern, String expected) {
+        if (!value.matches(pattern)
+                && !List.of("", OTHER, ClientLocation.UNKNOWN).contains(value)) {
+            throw AdminException.invalidValue(field, value, expected + ", or unknown");
+        }
     }
 
     private static <E extends Enum<E>> E word(String field, String text, List<E> words) {

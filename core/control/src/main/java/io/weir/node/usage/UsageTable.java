@@ -42,6 +42,14 @@ final class UsageTable {
     /** Precedes the region, which follows the rows of version 2. Tables without it have no region. */
     private static final int VERSION_WITH_REGION = 3;
 
+    /** Precedes the rows by location, which follow the region of the summary. */
+    private static final int VERSION_WITH_LOCATIONS = 4;
+
+    private static final int MAX_ASN_ROWS = 5_000;
+
+    /** Empty until a request has a country or an ASN. From then on it has all requests, without consumers and endpoints. */
+    private final Rows byLocation = new Rows();
+
     private final Rows summary = new Rows();
     private final Rows byConsumer = new Rows();
     private long requests;
@@ -74,7 +82,34 @@ final class UsageTable {
             String method,
             String status,
             String apiKey,
-            String outcome) {
+            String outcome,
+            String country,
+            String asn) {
+        Key(
+                String api,
+                String route,
+                String upstream,
+                String endpoint,
+                String consumer,
+                String method,
+                String status,
+                String apiKey,
+                String outcome) {
+            this(api, route, upstream, endpoint, consumer, method, status, apiKey, outcome, "", "");
+        }
+
+        private Key at(String itsCountry, String itsAsn) {
+            return new Key(api, route, upstream, "", "", method, status, "", outcome, itsCountry, itsAsn);
+        }
+
+        private boolean hasLocation() {
+            return !country.isEmpty() || !asn.isEmpty();
+        }
+
+        private boolean hasAsn() {
+            return !asn.isEmpty() && !asn.equals(OTHER);
+        }
+
         String get(Dimension dimension, String region) {
             return switch (dimension) {
                 case API -> api;
@@ -88,6 +123,8 @@ final class UsageTable {
                 case KEY -> apiKey;
                 case OUTCOME -> outcome;
                 case REGION -> region;
+                case COUNTRY -> country;
+                case ASN -> asn;
             };
         }
 
@@ -96,6 +133,7 @@ final class UsageTable {
         public int hashCode() {
             int hash = route.hashCode() * 0x9E3779B1 + consumer.hashCode();
             hash = hash * 0x9E3779B1 + upstream.hashCode() + endpoint.hashCode();
+            hash = (hash * 0x9E3779B1 + country.hashCode()) * 0x9E3779B1 + asn.hashCode();
             return (hash * 0x9E3779B1 + method.hashCode()) * 31
                     + status.hashCode()
                     + 7 * apiKey.hashCode()
@@ -113,9 +151,12 @@ final class UsageTable {
                     && endpoint.equals(key.endpoint)
                     && api.equals(key.api)
                     && apiKey.equals(key.apiKey)
-                    && outcome.equals(key.outcome);
+                    && outcome.equals(key.outcome)
+                    && country.equals(key.country)
+                    && asn.equals(key.asn);
         }
 
+        /** Without the location. */
         Key withEndpoint(String other) {
             return new Key(api, route, upstream, other, consumer, method, status, apiKey, outcome);
         }
@@ -142,15 +183,28 @@ final class UsageTable {
                     OTHER,
                     status,
                     keepsConsumer ? apiKey : OTHER,
-                    outcome);
+                    outcome,
+                    country,
+                    asn);
         }
     }
 
     /** @param live whether rows by consumer have the endpoint too */
     void add(Key key, boolean live, long bytesIn, long bytesOut, long micros, long cost, long nowSeconds) {
         requests++;
-        byConsumer.of(live ? key : key.withEndpoint("")).add(bytesIn, bytesOut, micros, cost, nowSeconds);
+        if (keepsLocations(key.hasLocation())) {
+            byLocation.of(key.at(key.country, key.asn)).add(bytesIn, bytesOut, micros, cost, nowSeconds);
+        }
+        byConsumer.of(key.withEndpoint(live ? key.endpoint : "")).add(bytesIn, bytesOut, micros, cost, nowSeconds);
         summary.of(key.withoutConsumer()).add(bytesIn, bytesOut, micros, cost, nowSeconds);
+    }
+
+    /** Call before the summary gets the new requests. */
+    private boolean keepsLocations(boolean needed) {
+        if (needed && byLocation.rows.isEmpty()) {
+            summary.rows.forEach((key, counts) -> byLocation.of(key.at("", "")).add(counts));
+        }
+        return needed || !byLocation.rows.isEmpty();
     }
 
     /** The table for the minute after this one. It keeps fewer rows once it has too many consumers, and at once if this one had. */
@@ -164,6 +218,11 @@ final class UsageTable {
     /** Adds a shorter period of the same run of a node, without its endpoints. */
     void add(byte[] encoded) throws IOException {
         read(encoded, true).forEach((key, counts) -> byConsumer.of(key).add(counts));
+        Decoded located = readLocations(encoded);
+        if (keepsLocations(located.rows.stream().anyMatch(row -> row.getKey().hasLocation()))) {
+            located.forEach(
+                    (key, counts) -> byLocation.of(key.at(key.country, key.asn)).add(counts));
+        }
         Decoded shorter = read(encoded, false);
         region = region.isEmpty() ? shorter.region : region;
         shorter.forEach((key, counts) -> {
@@ -178,8 +237,8 @@ final class UsageTable {
 
     /** The length of the summary, the summary, the rows by consumer, and a checksum. */
     byte[] encode() {
-        byte[] first = summary.encode(region);
-        byte[] second = byConsumer.encode(region);
+        byte[] first = summary.encode(region, byLocation);
+        byte[] second = byConsumer.encode(region, new Rows());
         ByteBuffer all = ByteBuffer.allocate(first.length + second.length + 2 * Integer.BYTES)
                 .putInt(first.length)
                 .put(first)
@@ -200,6 +259,26 @@ final class UsageTable {
 
     /** @throws IOException if the table is malformed */
     static Decoded read(byte[] encoded, boolean consumers) throws IOException {
+        return readRows(section(encoded, consumers), new ArrayList<>());
+    }
+
+    /** The rows by location, or the summary of a table that has none. */
+    static Decoded readLocations(byte[] encoded) throws IOException {
+        Input in = section(encoded, false);
+        List<String> seen = new ArrayList<>();
+        Decoded summary = readRows(in, seen);
+        if (!in.hasRemaining() || decodeUnsignedVarLong(in) != VERSION_WITH_LOCATIONS) {
+            return summary;
+        }
+        Decoded located = readRows(in, seen);
+        for (int i = 0; i < located.rows.size(); i++) {
+            Map.Entry<Key, UsageCounts> row = located.rows.get(i);
+            located.rows.set(i, Map.entry(row.getKey().at(text(in, seen), text(in, seen)), row.getValue()));
+        }
+        return located;
+    }
+
+    private static Input section(byte[] encoded, boolean consumers) throws IOException {
         int length =
                 encoded.length < Integer.BYTES ? -1 : ByteBuffer.wrap(encoded).getInt();
         if (length < 0 || length > encoded.length - 2 * Integer.BYTES) {
@@ -207,8 +286,10 @@ final class UsageTable {
         }
         int middle = Integer.BYTES + length;
         int start = consumers ? middle : Integer.BYTES;
-        Input in = ByteArrayInput.wrap(encoded, start, (consumers ? encoded.length - Integer.BYTES : middle) - start);
-        List<String> seen = new ArrayList<>();
+        return ByteArrayInput.wrap(encoded, start, (consumers ? encoded.length - Integer.BYTES : middle) - start);
+    }
+
+    private static Decoded readRows(Input in, List<String> seen) throws IOException {
         List<Map.Entry<Key, UsageCounts>> rows = new ArrayList<>();
         for (long left = decodeUnsignedVarLong(in); left > 0; left--) {
             Key key = new Key(
@@ -277,6 +358,7 @@ final class UsageTable {
                 return known;
             }
             if (rows.size() >= (crowded ? 3 * CROWDED_ROWS : mergeAt)) {
+                mergeRarest(Key::hasAsn, MAX_ASN_ROWS, rare -> rare.at(rare.country, OTHER));
                 mergeRarest(Key::hasEndpoint, MAX_ENDPOINT_ROWS, rare -> rare.withEndpoint(OTHER));
                 mergeRarest(
                         row -> !row.hasEndpoint() && !row.route.equals(OTHER),
@@ -331,34 +413,48 @@ final class UsageTable {
             return into;
         }
 
-        byte[] encode(String region) {
+        byte[] encode(String region, Rows locations) {
             GrowingByteArrayOutput out = GrowingByteArrayOutput.withDefaultInitialCapacity();
             Map<String, Integer> seen = new HashMap<>();
             try {
-                encodeUnsignedVarLong(out, rows.size());
-                for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
-                    Key key = row.getKey();
-                    for (String text : List.of(
-                            key.api, key.route, key.upstream, key.endpoint, key.consumer, key.method, key.status)) {
-                        writeText(out, text, seen);
+                boolean located = !locations.rows.isEmpty();
+                write(out, seen, region, located);
+                if (located) {
+                    encodeUnsignedVarLong(out, VERSION_WITH_LOCATIONS);
+                    locations.write(out, seen, region, true);
+                    for (Key key : locations.rows.keySet()) {
+                        writeText(out, key.country, seen);
+                        writeText(out, key.asn, seen);
                     }
-                    row.getValue().write(out);
-                }
-                encodeUnsignedVarLong(out, VERSION);
-                for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
-                    writeText(out, row.getKey().apiKey, seen);
-                    writeText(out, row.getKey().outcome, seen);
-                    encodeUnsignedVarLong(out, row.getValue().cost);
-                    encodeUnsignedVarLong(out, row.getValue().last);
-                }
-                if (!region.isEmpty()) {
-                    encodeUnsignedVarLong(out, VERSION_WITH_REGION);
-                    writeText(out, region, seen);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             return out.trimmedCopy();
+        }
+
+        private void write(Output out, Map<String, Integer> seen, String region, boolean moreFollows)
+                throws IOException {
+            encodeUnsignedVarLong(out, rows.size());
+            for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
+                Key key = row.getKey();
+                for (String text :
+                        List.of(key.api, key.route, key.upstream, key.endpoint, key.consumer, key.method, key.status)) {
+                    writeText(out, text, seen);
+                }
+                row.getValue().write(out);
+            }
+            encodeUnsignedVarLong(out, VERSION);
+            for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
+                writeText(out, row.getKey().apiKey, seen);
+                writeText(out, row.getKey().outcome, seen);
+                encodeUnsignedVarLong(out, row.getValue().cost);
+                encodeUnsignedVarLong(out, row.getValue().last);
+            }
+            if (!region.isEmpty() || moreFollows) {
+                encodeUnsignedVarLong(out, VERSION_WITH_REGION);
+                writeText(out, region, seen);
+            }
         }
     }
 }

@@ -55,6 +55,46 @@ final class UsageTableTest {
         assertThat(rows(one)).containsExactly("{consumer=acme} 2");
     }
 
+    @Test
+    void countriesStayExactAmongManyNetworksAndBesideTablesWithoutThem() throws IOException {
+        UsageTable before = new UsageTable();
+        before.add(new UsageTable.Key("", "r", "", "", "acme", "GET", "2xx", "", "local"), false, 0, 0, 1, 1, 0);
+        UsageTable minute = new UsageTable();
+        for (int asn = 0; asn < 40_000; asn++) {
+            minute.add(
+                    new UsageTable.Key(
+                            "",
+                            "r",
+                            "",
+                            "",
+                            "acme",
+                            "GET",
+                            "2xx",
+                            "",
+                            "local",
+                            asn % 4 == 0 ? "NO" : "SE",
+                            String.valueOf(asn)),
+                    false,
+                    0,
+                    0,
+                    1,
+                    1,
+                    0);
+        }
+        UsageTable hour = new UsageTable();
+        for (UsageTable part : List.of(before, minute, before)) {
+            hour.add(part.encode());
+        }
+        byte[] stored = hour.encode();
+        UsageGroups countries = new UsageGroups(ClusterUsage.Selection.of(Map.of(), Dimension.COUNTRY));
+        countries.add(UsageGroups.NO_TIME, 0, stored);
+
+        assertThat(rows(countries)).containsExactly("{country=SE} 30000", "{country=NO} 10000", "{country=} 2");
+        assertThat(UsageTable.readLocations(stored).rows()).hasSizeLessThan(2 * UsageTable.MAX_COMBINATIONS);
+        assertThat(UsageTable.read(stored, false).rows()).hasSize(1);
+        assertThat(UsageTable.read(stored, true).rows()).hasSize(1);
+    }
+
     private static List<String> rows(UsageGroups groups) {
         return groups
                 .report(Instant.EPOCH, Instant.EPOCH, Optional.empty(), Optional.empty(), List.of())

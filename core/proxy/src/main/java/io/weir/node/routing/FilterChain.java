@@ -3,6 +3,7 @@ package io.weir.node.routing;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Geo;
 import io.weir.config.model.HeaderEditMerger;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
@@ -17,6 +18,7 @@ import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.state.Callers;
 import io.weir.node.state.CoreModule;
+import io.weir.node.state.DataSources;
 import io.weir.node.state.DenyFilter;
 import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.NodeServices;
@@ -33,6 +35,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
+import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
@@ -73,7 +76,11 @@ final class FilterChain implements CoreModule.CoreGateway {
         this.lasting = lasting;
         document.policies().forEach(policy -> policies.put(policy.name(), policy));
         opensAll = Set.copyOf(Guards.opens(policies.values()));
-        services = ports.services().with(Callers.class, Callers.NONE);
+        services = ports.services()
+                .with(Callers.class, Callers.NONE)
+                .with(
+                        DataSources.OfRevision.class,
+                        ports.services().get(DataSources.class).of(document));
         factories.anyRoute(
                 Stage.ENTITY_TAGS,
                 route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
@@ -85,6 +92,15 @@ final class FilterChain implements CoreModule.CoreGateway {
         if (Plan.areBilled(document.plans())) {
             factories.require(Plan.Price.class);
         }
+    }
+
+    /** Null if the configuration has no databases. */
+    ClientLocation.@Nullable Locator locator() {
+        if (document.defaults().geo().databases().isEmpty()) {
+            return null;
+        }
+        factories.require(Geo.class);
+        return service(ClientLocation.Locator.class);
     }
 
     /** Null if no listener has error pages. */

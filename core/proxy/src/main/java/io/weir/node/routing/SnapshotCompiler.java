@@ -5,6 +5,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
 import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
+import io.weir.node.state.DataSources;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HostResolver;
 import io.weir.node.state.RoutePlan.WeightedTargets;
@@ -54,7 +55,15 @@ public final class SnapshotCompiler {
         RouteCompiler.CompiledRouting routing = new RouteCompiler(document, upstreams, chain).compile(previous.get());
         previous = new WeakReference<>(routing);
         return new Snapshot(
-                revision, documentHash, document, document.listeners(), routing, upstreams, tcp(document, upstreams));
+                revision,
+                documentHash,
+                document,
+                document.listeners(),
+                routing,
+                upstreams,
+                tcp(document, upstreams),
+                chain.locator(),
+                chain.service(DataSources.OfRevision.class).used());
     }
 
     private static Map<String, TcpPlan> tcp(GatewayConfig document, Map<String, UpstreamPlan> upstreams) {
@@ -96,7 +105,11 @@ public final class SnapshotCompiler {
                         ports.secrets(),
                         ports.files(),
                         ports.workers(),
-                        ports.services().with(Caches.class, Caches.NONE)))
+                        ports.services()
+                                .with(Caches.class, Caches.NONE)
+                                .with(
+                                        DataSources.class,
+                                        ports.services().get(DataSources.class).forReplays())))
                 .compile(0, "", document);
     }
 }

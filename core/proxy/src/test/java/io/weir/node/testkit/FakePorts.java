@@ -3,6 +3,7 @@ package io.weir.node.testkit;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.CookieSigner;
+import io.weir.node.state.DataSources;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HostResolver;
@@ -19,6 +20,7 @@ import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +86,10 @@ public final class FakePorts {
                         .with(Spending.class, Spending.NONE)
                         .with(Thresholds.class, use -> {})
                         .with(Limiters.class, limiters)
+                        .with(
+                                DataSources.class,
+                                new DataSources(
+                                        Path.of(System.getProperty("java.io.tmpdir"), "sources-" + UUID.randomUUID())))
                         .with(HttpCalls.class, FakePorts::nobodyThere)
                         .with(Caches.class, Caches.NONE)));
     }

@@ -382,7 +382,9 @@ public final class TestGateway implements AutoCloseable {
                         plain.listeners(),
                         new FilteredRouting(plain.routing(), filter),
                         plain.upstreams(),
-                        plain.tcp());
+                        plain.tcp(),
+                        plain.locator(),
+                        plain.sources());
     }
 
     /** Where the listener listens. */

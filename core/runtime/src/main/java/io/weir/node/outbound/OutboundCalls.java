@@ -8,6 +8,7 @@ import io.weir.node.state.TlsContexts;
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Outbound calls with the JDK client: HTTP/2 if offered over TLS, otherwise HTTP/1.1. Verifies certificates and host
  * names, follows no redirects and keeps no cookies. One client and connection pool per set of trusted CAs.
  */
-public final class OutboundCalls implements HttpCalls {
+public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final int MAX_CLIENTS = 64;
 
@@ -61,7 +62,21 @@ public final class OutboundCalls implements HttpCalls {
 
     private static CompletionStage<Reply> send(HttpClient client, Call call, Optional<Path> file) {
         try {
-            return bounded(call, client.sendAsync(request(call, file), info -> new BoundedBody(call.maxBytes())));
+            return bounded(call, client.sendAsync(request(call, file), info -> new BoundedBody(call.maxBytes(), null)));
+        } catch (FileNotFoundException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** May block, to create a client. */
+    @Override
+    public CompletionStage<Reply> download(Call call, OutputStream body) {
+        try {
+            return bounded(
+                    call,
+                    client(new Trust(call.trust(), call.verifies()))
+                            .sendAsync(
+                                    request(call, Optional.empty()), info -> new BoundedBody(call.maxBytes(), body)));
         } catch (FileNotFoundException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -137,7 +152,12 @@ public final class OutboundCalls implements HttpCalls {
         private final CompletableFuture<byte[]> body = new CompletableFuture<>();
         private Flow.@Nullable Subscription subscription;
 
-        BoundedBody(int maxBytes) {
+        private final OutputStream sink;
+        private long size;
+
+        /** @param elsewhere gets the bytes in place of the result */
+        BoundedBody(int maxBytes, @Nullable OutputStream elsewhere) {
+            sink = elsewhere == null ? collected : elsewhere;
             this.maxBytes = maxBytes;
         }
 
@@ -155,22 +175,28 @@ public final class OutboundCalls implements HttpCalls {
         @Override
         public void onNext(List<ByteBuffer> parts) {
             for (ByteBuffer part : parts) {
-                if (collected.size() + part.remaining() > maxBytes) {
-                    refuse();
+                size += part.remaining();
+                if (size > maxBytes) {
+                    fail(new IOException("the response has more than " + maxBytes + " bytes"));
                     return;
                 }
                 byte[] bytes = new byte[part.remaining()];
                 part.get(bytes);
-                collected.writeBytes(bytes);
+                try {
+                    sink.write(bytes);
+                } catch (IOException e) {
+                    fail(e);
+                    return;
+                }
             }
         }
 
-        private void refuse() {
+        private void fail(IOException cause) {
             Flow.Subscription source = subscription;
             if (source != null) {
                 source.cancel();
             }
-            body.completeExceptionally(new IOException("the response has more than " + maxBytes + " bytes"));
+            body.completeExceptionally(cause);
         }
 
         @Override

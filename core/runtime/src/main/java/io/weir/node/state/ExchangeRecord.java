@@ -1,6 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.EnumNames;
+import io.weir.config.model.Geo;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -120,6 +121,9 @@ public @Nullable RuleMatches ruleMatches;
     /** Attempts after the first. */
     public int retries;
 
+    /** Of the request's revision. */
+    public Geo geo = Geo.NONE;
+
     /** By a {@code fault} policy. */
     public boolean faultDelayed;
 
@@ -221,6 +225,7 @@ public @Nullable RuleMatches ruleMatches;
         problem = null;
         reset = null;
         retries = 0;
+        geo = Geo.NONE;
         hedge = null;
         mirror = null;
         faultDelayed = false;

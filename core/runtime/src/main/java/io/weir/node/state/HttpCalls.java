@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import java.io.OutputStream;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -11,6 +12,12 @@ import java.util.concurrent.CompletionStage;
 public interface HttpCalls {
     /** Never blocks. Completes on any thread, exceptionally on timeout or an oversized response. */
     CompletionStage<Reply> send(Call call);
+
+    /** The same for responses that are too large for the heap. */
+    interface Downloads {
+        /** @param body gets the body, which the reply then lacks. The caller closes it */
+        CompletionStage<Reply> download(Call call, OutputStream body);
+    }
 
     /**
      * @param fields headers, possibly empty; {@code Host} and the length are added

@@ -77,6 +77,8 @@ public final class KeyReader {
                 yield consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
             }
             case ADDRESS -> exchange.head().clientAddress();
+            case COUNTRY -> exchange.head().clientLocation().countryKey();
+            case ASN -> exchange.head().clientLocation().asnKey();
             case HEADER, COOKIE, QUERY -> exchange.current().buffer();
             case PATH -> exchange.head().buffer();
             case ALL -> EVERYTHING;
@@ -97,7 +99,7 @@ public final class KeyReader {
      */
     public long range(FilterContext exchange, byte[] array) {
         return switch (key.kind()) {
-            case CONSUMER, ADDRESS, ROUTE, ALL -> array.length;
+            case CONSUMER, ADDRESS, COUNTRY, ASN, ROUTE, ALL -> array.length;
             case CLAIM, GROUP, METADATA, MCP_METHOD, MCP_TOOL -> array.length == 0 ? NONE : array.length;
             case HEADER -> headerRange(exchange.current());
             case COOKIE -> cookieRange(exchange.current());

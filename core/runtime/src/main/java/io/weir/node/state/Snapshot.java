@@ -4,6 +4,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.decide.ServerNameTable;
+import io.weir.protocol.http.ClientLocation;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision 0 before the first configuration; increases with every change
  * @param documentHash lower-case hex SHA-256 of the canonical configuration
  * @param tcp TCP routing by listener name
+ * @param locator null without databases of countries and networks
  */
 public record Snapshot(
         long revision,
@@ -22,9 +24,22 @@ public record Snapshot(
         List<Listener> listeners,
         Routing routing,
         Map<String, UpstreamPlan> upstreams,
-        Map<String, TcpPlan> tcp) {
+        Map<String, TcpPlan> tcp,
+        ClientLocation.@Nullable Locator locator,
+        Map<String, DataSources.Used> sources) {
     public static final Snapshot EMPTY =
             new Snapshot(0, "", GatewayConfig.EMPTY, List.of(), Routing.NONE, Map.of(), Map.of());
+
+    public Snapshot(
+            long revision,
+            String documentHash,
+            GatewayConfig document,
+            List<Listener> listeners,
+            Routing routing,
+            Map<String, UpstreamPlan> upstreams,
+            Map<String, TcpPlan> tcp) {
+        this(revision, documentHash, document, listeners, routing, upstreams, tcp, null, Map.of());
+    }
 
     public Snapshot {
         listeners = List.copyOf(listeners);

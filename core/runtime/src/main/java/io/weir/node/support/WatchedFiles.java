@@ -36,6 +36,11 @@ public final class WatchedFiles {
         return reported.isEmpty();
     }
 
+    /** Whether the last {@link #poll} has seen no change that is still to be reported. */
+    public boolean isSettled() {
+        return seen.equals(reported);
+    }
+
     public static void onRead(Path file) {
         WatchedFiles recording = RECORDING.get();
         if (recording != null) {

@@ -248,6 +248,8 @@ public final class AuthorizeFilter implements Filter {
                 case Variables.SECURE -> exchange.isSecure();
                 case Variables.ROUTE -> exchange.route().name();
                 case Variables.ADDRESS -> IpAddress.text(head.clientAddress());
+                case Variables.COUNTRY -> head.clientLocation().country();
+                case Variables.ASN -> head.clientLocation().asn();
                 default -> null;
             };
         }

@@ -193,7 +193,7 @@ final class CachePolicyReader {
             case CONSUMER_NAME, CONSUMER_GROUPS, CONSUMER_PLAN, CONSUMER_EXTERNAL_ID, CONSUMER_METADATA ->
                 cache.consumer();
             case JWT, REQUEST_ID, CLIENT_ADDRESS -> false;
-            case REQUEST_HEADER, QUERY -> true; // RequestInputs adds them
+            case REQUEST_HEADER, QUERY, CLIENT_COUNTRY, CLIENT_ASN -> true; // RequestInputs adds them
             case PATH, PATH_REST, MATCH, REQUEST_METHOD, REQUEST_HOST, REQUEST_PATH, API_NAME, API_VERSION -> true;
             case REQUEST_SCHEME, REQUEST_PORT, REQUEST_AUTHORITY, MAP ->
                 true; // a map stands for the variables that it reads

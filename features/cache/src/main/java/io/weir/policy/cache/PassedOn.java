@@ -72,6 +72,8 @@ final class PassedOn {
             all = credential == null ? all : all + "\n\n" + credential;
             all = route.metadata() ? all + "\n\n" + identity.consumer().metadata() : all;
         }
+        all = route.country() ? all + "\n\n" + head.clientLocation().countryText() : all;
+        all = route.asn() ? all + "\n\n" + head.clientLocation().asnText() : all;
         return all.isEmpty()
                 ? ""
                 : Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(Sha256.of(all), DIGEST_BYTES));

@@ -12,6 +12,8 @@ import java.util.List;
  * @param query the parameters that the rules read
  * @param groups whether the rules read groups of the route's regular expressions
  * @param metadata whether the rules read the consumer's metadata
+ * @param country whether the rules read the client's country
+ * @param asn whether the rules read the client's ASN
  * @param changed whether responses are transformed
  * @param guardedElsewhere whether another server admits the callers, perhaps without naming them
  */
@@ -21,6 +23,8 @@ public record RouteKey(
         List<String> query,
         boolean groups,
         boolean metadata,
+        boolean country,
+        boolean asn,
         boolean changed,
         boolean guardedElsewhere) {
     private static final char DIGEST = '~';
@@ -34,6 +38,8 @@ public record RouteKey(
                 inputs.query().stream().sorted().toList(),
                 inputs.groups(),
                 inputs.metadata(),
+                inputs.country(),
+                inputs.asn(),
                 changed,
                 guardedElsewhere);
     }

@@ -1,4 +1,4 @@
-/** Countries and networks of client addresses. Start with {@code GeoModule}. */
+/** Finds the countries and networks of client addresses in databases of MaxMind's format. */
 @NullMarked
 package io.weir.node.geo;
 

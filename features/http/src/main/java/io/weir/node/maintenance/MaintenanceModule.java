@@ -25,13 +25,12 @@ public final class MaintenanceModule implements NodeModule {
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         for (Listener listener : gateway.configuration().listeners()) {
             for (Policy.Maintenance policy : gateway.policies(listener.policies(), Policy.Maintenance.class)) {
-                Optional<Filter> filter =
-                        Optional.of(new MaintenanceFilter(policy, gateway.files()).on(listener.name()));
+                Optional<Filter> filter = Optional.of(new MaintenanceFilter(policy, gateway).on(listener.name()));
                 filters.optional(Stage.MAINTENANCE, route -> filter);
             }
         }
         filters.perPolicy(
-                Stage.MAINTENANCE, Policy.Maintenance.class, policy -> new MaintenanceFilter(policy, gateway.files()));
+                Stage.MAINTENANCE, Policy.Maintenance.class, policy -> new MaintenanceFilter(policy, gateway));
     }
 
     @Override

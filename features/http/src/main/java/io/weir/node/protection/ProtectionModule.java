@@ -48,7 +48,7 @@ public final class ProtectionModule implements CoreModule {
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);
         filters.responseEdits(HttpsPolicy.Hsts.class, policy -> HstsFilter.REMOVE_UPSTREAM_HSTS);
-        filters.perPolicy(Stage.PROTECT, AddressPolicy.class, policy -> new AddressFilter(policy, gateway.files()));
+        filters.perPolicy(Stage.PROTECT, AddressPolicy.class, policy -> new AddressFilter(policy, gateway));
         filters.perPolicy(Stage.PROTECT, RequestLimits.class, RequestLimitsFilter::new);
     }
 }

@@ -138,7 +138,7 @@ public final class LimitResource implements AdminExtension {
         List<String> values = new ArrayList<>(List.of(text.split(",", -1)));
         int free = keys.size() - 1;
         while (free > 0
-                && Set.of(RequestKey.Kind.ROUTE, RequestKey.Kind.ADDRESS)
+                && Set.of(RequestKey.Kind.ROUTE, RequestKey.Kind.ADDRESS, RequestKey.Kind.COUNTRY, RequestKey.Kind.ASN)
                         .contains(keys.get(free).kind())) {
             free--;
         }
@@ -151,7 +151,8 @@ public final class LimitResource implements AdminExtension {
     private static byte[] keyPart(RequestKey key, String text, List<Consumer> consumers) {
         byte[] plain = text.getBytes(StandardCharsets.UTF_8);
         return switch (key.kind()) {
-            case HEADER, COOKIE, QUERY, PATH, CLAIM, GROUP, METADATA, ROUTE, MCP_METHOD, MCP_TOOL -> plain;
+            case COUNTRY, ASN, HEADER, COOKIE, QUERY, PATH, CLAIM, GROUP, METADATA, ROUTE, MCP_METHOD, MCP_TOOL ->
+                plain;
             case ALL -> RequestKey.EVERYTHING.getBytes(StandardCharsets.UTF_8);
             case ADDRESS ->
                 address(text)

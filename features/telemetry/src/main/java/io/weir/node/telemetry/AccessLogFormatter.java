@@ -110,6 +110,13 @@ text("wafTargets", exchange -> exchange.ruleMatches == null ? null : exchange.ru
                 header("userAgent", "user-agent"),
                 header("referer", "referer"),
                 ofHead("query", this::query),
+                ofHead("country", head -> textIfAny(head.clientLocation().country())),
+                ofHead(
+                        "asn",
+                        head -> numberIfAny(
+                                head.clientLocation().asn() == 0
+                                        ? -1
+                                        : head.clientLocation().asn())),
                 text("commonTime", exchange -> commonTime())));
         if (!json) {
             all.add(new Field("requestLine", this::requestLine));

@@ -44,7 +44,19 @@ final class SessionLearner implements ResponseTranslation, Supplier<ResponseTran
             return switch (key.kind()) {
                 case HEADER -> new IssuedKey(key.name(), null);
                 case COOKIE -> new IssuedKey("Set-Cookie", key.name());
-                case CONSUMER, ADDRESS, QUERY, PATH, CLAIM, GROUP, METADATA, ROUTE, ALL, MCP_METHOD, MCP_TOOL -> null;
+                case CONSUMER,
+                        ADDRESS,
+                        COUNTRY,
+                        ASN,
+                        QUERY,
+                        PATH,
+                        CLAIM,
+                        GROUP,
+                        METADATA,
+                        ROUTE,
+                        ALL,
+                        MCP_METHOD,
+                        MCP_TOOL -> null;
             };
         }
 

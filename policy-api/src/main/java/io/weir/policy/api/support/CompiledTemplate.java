@@ -6,6 +6,7 @@ import io.weir.config.model.Template.Variable;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
+import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
@@ -287,6 +288,13 @@ public final class CompiledTemplate {
                 case REQUEST_ID -> FilterContext::requestId;
                 case CLIENT_ADDRESS ->
                     exchange -> IpAddress.text(exchange.head().clientAddress());
+                case CLIENT_COUNTRY ->
+                    exchange -> nonEmpty(exchange.head().clientLocation().country());
+                case CLIENT_ASN ->
+                    exchange -> {
+                        ClientLocation location = exchange.head().clientLocation();
+                        return location.asn() == 0 ? null : location.asnText();
+                    };
                 case API_NAME -> exchange -> exchange.route().api();
                 case API_VERSION -> exchange -> exchange.route().version();
                 case RESPONSE_HEADER, RESPONSE_STATUS, CACHE_STATUS ->

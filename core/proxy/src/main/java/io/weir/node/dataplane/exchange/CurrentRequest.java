@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.util.NetUtil;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -284,6 +285,11 @@ final class CurrentRequest implements RequestHead {
     @Override
     public byte[] clientAddress() {
         return sent.clientAddress();
+    }
+
+    @Override
+    public ClientLocation clientLocation() {
+        return sent.clientLocation();
     }
 
     @Override

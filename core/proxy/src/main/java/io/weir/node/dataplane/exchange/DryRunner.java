@@ -36,6 +36,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.admin.ExplainReport;
+import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -89,6 +90,8 @@ public final class DryRunner {
                 snapshot.listeners(),
                 new DryRouting(),
                 snapshot.upstreams(),
+                Map.of(),
+                snapshot.locator(),
                 Map.of()));
         traffic = new LoopExchanges(
                 new LoopContext(
@@ -149,6 +152,8 @@ public final class DryRunner {
                 "",
                 "",
                 List.of(),
+                "",
+                "",
                 "");
     }
 
@@ -376,6 +381,8 @@ public final class DryRunner {
             if (!listenerNotes.isEmpty()) {
                 summary += " The client is " + String.join(", and ", listenerNotes) + ".";
             }
+            ClientLocation location =
+                    snapshot.locator() == null || record.head == null ? null : record.head.clientLocation();
             result.complete(new ExplainReport(
                     snapshot.revision(),
                     branches.isEmpty()
@@ -392,7 +399,9 @@ public final class DryRunner {
                     upstream,
                     endpoint,
                     avoided,
-                    backendRequest));
+                    backendRequest,
+                    location == null ? "" : location.countryText(),
+                    location == null ? "" : location.asnText()));
         }
     }
 }

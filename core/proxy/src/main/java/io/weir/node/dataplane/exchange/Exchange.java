@@ -258,6 +258,8 @@ public final class Exchange {
         boolean stale = loop.snapshots().freshness().isStale(record.startNanos);
         snapshot = loop.snapshots().current();
         RequestChecks.identifyClient(request, client().peer(), terms);
+        request.locateWith(snapshot.locator());
+        record.geo = snapshot.document().defaults().geo();
         requestId.take(request, loop);
         beginTrace();
         HeaderTable fields = request.headers();
@@ -892,6 +894,7 @@ public final class Exchange {
         progress.decided = true;
         snapshot = first.snapshot;
         request.from(first.request);
+        request.locateAs(first.request);
         requestId.make(loop, first.requestId.header());
         RoutePlan plan = read ? snapshot.routing().match(request, match) : null;
         enter(Phase.DECIDE);

@@ -4,7 +4,7 @@ import com.google.re2j.Pattern;
 import io.weir.config.model.Route.Match;
 import io.weir.node.routing.decide.PathGuards.NoCaptures;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
-import io.weir.node.state.decide.AddressSet;
+import io.weir.node.state.decide.ClientSet;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,10 +38,8 @@ final class ExtraConditions {
             all.add((path, end, head) -> sites.contains(head.site()));
         }
         if (!extras.addresses().isEmpty()) {
-            AddressSet networks = new AddressSet(extras.addresses().stream()
-                    .flatMap(text -> AddressSet.IpNetwork.parse(text).stream())
-                    .toList());
-            all.add((path, end, head) -> networks.contains(head.clientAddress()));
+            ClientSet clients = new ClientSet(extras.addresses());
+            all.add((path, end, head) -> clients.contains(head));
         }
         extras.scheme()
                 .map("https"::equals)

@@ -6,173 +6,198 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A set of IP networks. Immutable; lookups do not allocate. */
+/** A set of IP networks, with 8 bytes for one of IPv4 and 17 for one of IPv6. Immutable; lookups do not allocate. */
 public final class AddressSet {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-    private final NetworkTrie v4;
-    private final NetworkTrie v6;
+    /** Sorted and disjoint. Each has the address, and the prefix length in its lowest byte. */
+    private final long[] v4;
+
+    private final V6Networks v6;
 
     public AddressSet(List<IpNetwork> networks) {
-        v4 = new NetworkTrie(networks.stream().filter(IpNetwork::v4).toList());
-        v6 = new NetworkTrie(networks.stream().filter(one -> !one.v4()).toList());
+        this(Builder.of(networks));
+    }
+
+    private AddressSet(Builder builder) {
+        long[] all = builder.v4;
+        Arrays.sort(all, 0, builder.v4Count);
+        int kept = 0;
+        for (int i = 0; i < builder.v4Count; i++) {
+            if (kept == 0 || !covers(all[kept - 1], all[i] >>> 8)) {
+                all[kept++] = all[i];
+            }
+        }
+        v4 = Arrays.copyOf(all, kept);
+        v6 = builder.v6;
+        v6.finish();
+    }
+
+    /** Collects networks without keeping an object for each. It builds one set. */
+    public static final class Builder {
+        private long[] v4 = new long[0];
+        private int v4Count;
+        private final V6Networks v6 = new V6Networks();
+
+        private static Builder of(List<IpNetwork> networks) {
+            Builder builder = new Builder();
+            networks.forEach(builder::add);
+            return builder;
+        }
+
+        public void add(IpNetwork network) {
+            if (!network.v4()) {
+                v6.add(network);
+                return;
+            }
+            if (v4Count == v4.length) {
+                v4 = Arrays.copyOf(v4, grown(v4Count));
+            }
+            v4[v4Count++] = (network.high() >>> 24) | network.bits();
+        }
+
+        public int size() {
+            return v4Count + v6.count;
+        }
+
+        public AddressSet build() {
+            return new AddressSet(this);
+        }
+    }
+
+    private static int grown(int size) {
+        return size + size / 4 + 8;
+    }
+
+    /** The number of networks, without those that lie within another. */
+    public int size() {
+        return v4.length + v6.count;
     }
 
     /** @param address 4 or 16 bytes; an IPv4-mapped IPv6 address counts as IPv4 */
     public boolean contains(byte[] address) {
         if (address.length == 4) {
-            return v4.contains((long) (int) INTS.get(address, 0) << 32, 0);
+            return containsV4((int) INTS.get(address, 0));
         }
         long high = (long) LONGS.get(address, 0);
         long low = (long) LONGS.get(address, 8);
-        return high == 0 && low >>> 32 == 0xffffL ? v4.contains(low << 32, 0) : v6.contains(high, low);
+        return high == 0 && low >>> 32 == 0xffffL ? containsV4((int) low) : v6.contains(high, low);
     }
 
-    /**
-     * A prefix set for keys of up to 128 bits (Poptrie: Asai and Ohara, SIGCOMM 2015). Each node consumes six bits and
-     * holds two bitmaps (covered branches, branches with children) and its first child's index; children are found by
-     * population count. A subtree with one prefix collapses into a leaf, so there are about as many nodes as prefixes.
-     * Immutable; lookups do not allocate.
-     */
-    private static final class NetworkTrie {
-        private static final int STRIDE = 6;
+    private boolean containsV4(int bits) {
+        long address = Integer.toUnsignedLong(bits);
+        // No prefix has the length 255, so the search ends behind the last network that starts at or before the
+        // address.
+        int before = -Arrays.binarySearch(v4, (address << 8) | 0xff) - 2;
+        return before >= 0 && covers(v4[before], address);
+    }
 
-        /** Each node's covered and child bitmaps; both are zero for a single-prefix leaf. */
-        private long[] bitmaps = new long[16];
+    private static boolean covers(long network, long address) {
+        return ((network >>> 8) ^ address) >>> (32 - (network & 0xff)) == 0;
+    }
 
-        /** Each node's first child index, or a leaf's prefix index. */
-        private int[] indexes = new int[8];
+    /** Parallel arrays, which are sorted and disjoint after {@link #finish}. */
+    private static final class V6Networks {
+        private long[] highs = new long[0];
+        private long[] lows = new long[0];
+        private byte[] lengths = new byte[0];
+        private int count;
 
-        private int nodes;
-        private final long[] prefixes;
-        private final int[] bits;
-
-        NetworkTrie(List<IpNetwork> networks) {
-            IpNetwork[] sorted = withoutCovered(networks);
-            prefixes = new long[sorted.length * 2];
-            bits = new int[sorted.length];
-            for (int i = 0; i < sorted.length; i++) {
-                prefixes[i * 2] = sorted[i].high();
-                prefixes[i * 2 + 1] = sorted[i].low();
-                bits[i] = sorted[i].bits();
+        void add(IpNetwork network) {
+            if (count == highs.length) {
+                resize(grown(count));
             }
-            if (sorted.length > 0) {
-                nodes = 1;
-                fill(0, 0, sorted.length, 0);
-            }
-            bitmaps = Arrays.copyOf(bitmaps, nodes * 2);
-            indexes = Arrays.copyOf(indexes, nodes);
+            highs[count] = network.high();
+            lows[count] = network.low();
+            lengths[count++] = (byte) network.bits();
         }
 
-        /** Sorts the networks and drops those contained in another. */
-        private static IpNetwork[] withoutCovered(List<IpNetwork> networks) {
-            IpNetwork[] sorted = networks.toArray(IpNetwork[]::new);
-            Arrays.sort(
-                    sorted,
-                    Comparator.comparing(IpNetwork::high, Long::compareUnsigned)
-                            .thenComparing(IpNetwork::low, Long::compareUnsigned)
-                            .thenComparingInt(IpNetwork::bits));
-            int count = 0;
-            for (IpNetwork network : sorted) {
-                if (count == 0 || !covers(sorted[count - 1], network)) {
-                    sorted[count++] = network;
+        private void resize(int size) {
+            highs = Arrays.copyOf(highs, size);
+            lows = Arrays.copyOf(lows, size);
+            lengths = Arrays.copyOf(lengths, size);
+        }
+
+        void finish() {
+            sort();
+            int kept = 0;
+            for (int i = 0; i < count; i++) {
+                if (kept == 0 || !isIn(kept - 1, highs[i], lows[i])) {
+                    swap(kept++, i);
                 }
             }
-            return Arrays.copyOf(sorted, count);
+            count = kept;
+            resize(kept);
         }
 
-        private static boolean covers(IpNetwork wide, IpNetwork narrow) {
-            return ((wide.high() ^ narrow.high()) & IpNetwork.highMask(wide.bits())) == 0
-                    && ((wide.low() ^ narrow.low()) & IpNetwork.lowMask(wide.bits())) == 0;
-        }
-
-        /** Builds {@code node} at bit depth {@code offset} from the prefixes {@code [from, to)}. */
-        private void fill(int node, int from, int to, int offset) {
-            if (to - from == 1) {
-                indexes[node] = from;
-                return;
+        /** Heapsort, because the JDK sorts values of this width only as objects. */
+        private void sort() {
+            for (int i = count / 2 - 1; i >= 0; i--) {
+                sink(i, count);
             }
-            long covered = 0;
-            long more = 0;
-            for (int i = from; i < to; i++) {
-                int slot = slot(prefixes[i * 2], prefixes[i * 2 + 1], offset);
-                int open = offset + STRIDE - bits[i];
-                if (open >= 0) {
-                    covered |= (open >= STRIDE ? -1L : (1L << (1 << open)) - 1) << slot;
-                } else {
-                    more |= 1L << slot;
+            for (int end = count - 1; end > 0; end--) {
+                swap(0, end);
+                sink(0, end);
+            }
+        }
+
+        private void sink(int start, int end) {
+            int parent = start;
+            while (2 * parent + 1 < end) {
+                int left = 2 * parent + 1;
+                int child = left + 1 < end && isBefore(left, left + 1) ? left + 1 : left;
+                if (!isBefore(parent, child)) {
+                    return;
                 }
-            }
-            int first = nodes;
-            nodes += Long.bitCount(more);
-            reserve();
-            bitmaps[node * 2] = covered;
-            bitmaps[node * 2 + 1] = more;
-            indexes[node] = first;
-            fillChildren(first, from, to, offset);
-        }
-
-        private void fillChildren(int firstChild, int from, int to, int offset) {
-            int child = firstChild;
-            int start = from;
-            while (start < to) {
-                int slot = slot(prefixes[start * 2], prefixes[start * 2 + 1], offset);
-                int end = start + 1;
-                while (end < to && slot(prefixes[end * 2], prefixes[end * 2 + 1], offset) == slot) {
-                    end++;
-                }
-                if (bits[start] > offset + STRIDE) {
-                    fill(child++, start, end, offset + STRIDE);
-                }
-                start = end;
+                swap(parent, child);
+                parent = child;
             }
         }
 
-        private void reserve() {
-            if (indexes.length < nodes) {
-                int room = Math.max(nodes, indexes.length * 2);
-                indexes = Arrays.copyOf(indexes, room);
-                bitmaps = Arrays.copyOf(bitmaps, room * 2);
-            }
+        private boolean isBefore(int one, int other) {
+            int order = compare(one, highs[other], lows[other]);
+            return order == 0 ? Byte.compareUnsigned(lengths[one], lengths[other]) < 0 : order < 0;
         }
 
-        /** The six bits at {@code offset}, zero-padded at the end. */
-        private static int slot(long high, long low, int offset) {
-            long window =
-                    offset == 0 ? high : offset < 64 ? high << offset | low >>> (64 - offset) : low << (offset - 64);
-            return (int) (window >>> (64 - STRIDE));
+        private int compare(int index, long high, long low) {
+            return highs[index] == high
+                    ? Long.compareUnsigned(lows[index], low)
+                    : Long.compareUnsigned(highs[index], high);
+        }
+
+        private void swap(int one, int other) {
+            long high = highs[one];
+            long low = lows[one];
+            byte length = lengths[one];
+            highs[one] = highs[other];
+            lows[one] = lows[other];
+            lengths[one] = lengths[other];
+            highs[other] = high;
+            lows[other] = low;
+            lengths[other] = length;
         }
 
         boolean contains(long high, long low) {
-            if (nodes == 0) {
-                return false;
+            int from = 0;
+            int to = count;
+            while (from < to) {
+                int middle = (from + to) >>> 1;
+                if (compare(middle, high, low) <= 0) {
+                    from = middle + 1;
+                } else {
+                    to = middle;
+                }
             }
-            int node = 0;
-            for (int offset = 0; ; offset += STRIDE) {
-                long covered = bitmaps[node * 2];
-                long more = bitmaps[node * 2 + 1];
-                if ((covered | more) == 0) {
-                    return isIn(indexes[node], high, low);
-                }
-                long way = 1L << slot(high, low, offset);
-                if ((covered & way) != 0) {
-                    return true;
-                }
-                if ((more & way) == 0) {
-                    return false;
-                }
-                node = indexes[node] + Long.bitCount(more & way - 1);
-            }
+            return from > 0 && isIn(from - 1, high, low);
         }
 
-        private boolean isIn(int prefix, long high, long low) {
-            return ((prefixes[prefix * 2] ^ high) & IpNetwork.highMask(bits[prefix])) == 0
-                    && ((prefixes[prefix * 2 + 1] ^ low) & IpNetwork.lowMask(bits[prefix])) == 0;
+        private boolean isIn(int index, long high, long low) {
+            int bits = Byte.toUnsignedInt(lengths[index]);
+            return (high & IpNetwork.highMask(bits)) == highs[index] && (low & IpNetwork.lowMask(bits)) == lows[index];
         }
     }
 

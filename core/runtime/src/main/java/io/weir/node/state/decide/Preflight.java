@@ -1,5 +1,6 @@
 package io.weir.node.state.decide;
 
+import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
@@ -129,6 +130,11 @@ public final class Preflight implements RequestHead {
     @Override
     public byte[] clientAddress() {
         return head.clientAddress();
+    }
+
+    @Override
+    public ClientLocation clientLocation() {
+        return head.clientLocation();
     }
 
     @Override

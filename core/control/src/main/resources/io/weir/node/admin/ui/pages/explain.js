@@ -10,7 +10,7 @@ const Explanation = ({ report }) => html`
   <p class="notice ${report.status >= 400 || report.problem ? 'critical' : 'good'}" role="status">${report.summary}</p>
   <div class="grid">
     <${Card} title="Chosen">
-      <${Facts} values=${{ Listener: report.listener, Certificate: report.certificate, Route: report.route || 'none', Consumer: report.consumer, Upstream: report.upstream, Endpoint: report.endpoint }} />
+      <${Facts} values=${{ Listener: report.listener, Certificate: report.certificate, Country: report.country, ASN: report.asn, Route: report.route || 'none', Consumer: report.consumer, Upstream: report.upstream, Endpoint: report.endpoint }} />
     <//>
     <${Card} title="Policies, in order">
       <${Table} label="Policies" rows=${report.policies} empty="No policy applies." columns=${[

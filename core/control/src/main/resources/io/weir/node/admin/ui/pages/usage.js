@@ -7,8 +7,9 @@ import * as format from '../lib/format.js';
 import { date, month, NO_ZOOM, periodOf, PERIODS, STEP_MILLIS, Zoomed } from '../lib/period.js';
 import { alarm, countColumn, DENIED, errorsColumn, Gaps, latency, P99, REQUESTS, TrafficCharts, useSeries } from '../lib/traffic.js';
 
-const WITHOUT_REGIONS = { route: 'Route', api: 'API', version: 'Version', consumer: 'Consumer', key: 'Key', upstream: 'Upstream', method: 'Method', status: 'Status', outcome: 'Outcome' };
-const DIMENSIONS = { ...WITHOUT_REGIONS, region: 'Region' };
+const DIMENSIONS = { route: 'Route', api: 'API', version: 'Version', consumer: 'Consumer', key: 'Key', upstream: 'Upstream', method: 'Method', status: 'Status', outcome: 'Outcome', region: 'Region', country: 'Country', asn: 'ASN' };
+const OF_LOCATION = ['country', 'asn'];
+const OF_CONSUMER = ['consumer', 'key'];
 const GROUPINGS = { version: 'api,version', key: 'consumer,key' };
 const LONG_PERIODS = { '365d': 'Last 365 days', month: 'This month', 'last-month': 'Last month', days: 'Choose days…' };
 const ALL_PERIODS = { ...Object.fromEntries(Object.entries(PERIODS).map(([name, text]) => [name, `Last ${text}`])), ...LONG_PERIODS };
@@ -40,8 +41,18 @@ function Totals({ report: { total, previous } }) {
   </div>`;
 }
 
+/** Usage by location is not kept by consumer. */
+function combines(names) {
+  return ![OF_LOCATION, OF_CONSUMER].every((group) => group.some((name) => names.includes(name)));
+}
+
+function groupings(by, filters, status) {
+  const offered = (name) => (name === 'region' ? status?.members.some(({ region }) => region) : combines([name, ...Object.keys(filters)]));
+  return Object.fromEntries(Object.entries(DIMENSIONS).filter(([name]) => name === by || offered(name)));
+}
+
 function Breakdown({ report, by, filters, sort }) {
-  const next = by === 'api' ? 'version' : ['consumer', 'route', 'status', 'method'].find((name) => name !== by && !(name in filters));
+  const next = by === 'api' ? 'version' : ['consumer', 'route', 'status', 'method'].find((name) => name !== by && !(name in filters) && combines([name, by, ...Object.keys(filters)]));
   const name = ({ key }) => Object.values(key).filter(Boolean).join(' ') || '(none)';
   const columns = [
     { title: DIMENSIONS[by], cell: (row) => html`<a href=${linkWith({ ...row.key, by: next, top: null })} title=${name(row)}>${format.shorten(name(row))}</a>` },
@@ -101,7 +112,8 @@ function View({ query, status }) {
       <${Gaps} report=${report} />
       <${Totals} report=${report} />
       <${TrafficCharts} ...${{ report, step, filters, status }} />
-      <${Card} title="Breakdown" aside=${html`<${Tabs} label="Group by" name="by" value=${by} options=${by === 'region' || status?.members.some(({ region }) => region) ? DIMENSIONS : WITHOUT_REGIONS} />`}>
+      <${Card} title="Breakdown" aside=${html`<${Tabs} label="Group by" name="by" value=${by} options=${groupings(by, filters, status)} />`}>
+        ${OF_LOCATION.includes(by) && rows.data?.rows.some(({ key }) => key[by] === '') && html`<p class="notice">Requests are listed under (none) unless <code>defaults.geo.usage</code> had <code>${by}</code> at their time.</p>`}
         <${Loaded} result=${rows}>${(data) => html`<${Breakdown} report=${data} ...${{ by, filters, sort }} />`}<//>
       <//>`}
     <//>`;

@@ -1,0 +1,76 @@
+package io.weir.node.configuration;
+
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
+import io.weir.node.state.DataSource;
+import io.weir.node.state.DataSources;
+import io.weir.node.support.Metrics;
+import io.weir.node.support.OnDemandTask;
+import io.weir.node.support.WatchedFiles;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Keeps the address lists and databases of the live revision current, and reports those that fail. */
+public final class DataSourcesModule implements NodeModule {
+    @Override
+    public void start(NodeContext node) {
+        DataSources sources = node.provide(
+                DataSources.class,
+                NodeScope.of(node.system())
+                        .keep(
+                                DataSources.class,
+                                () -> new DataSources(node.settings().dataDir().resolve("sources"))));
+        node.checkRevisions((document, decided) -> {
+            if (decided) {
+                sources.decided(document);
+            }
+        });
+        OnDemandTask polling = Periodic.onDemandBlocking(
+                node.system(), "data-sources", WatchedFiles.INTERVAL, () -> sources.poll(Instant.now()));
+        AtomicBoolean reported = new AtomicBoolean();
+        node.snapshots().onActivate(snapshot -> {
+            if (snapshot.revision() > 0) {
+                sources.activate(snapshot);
+            }
+            if (!snapshot.sources().isEmpty()) {
+                polling.wake();
+                if (!reported.getAndSet(true)) {
+                    report(node, sources);
+                }
+            }
+        });
+        node.snapshots().onRemoval(inUse -> sources.deleteUnusedCopies());
+    }
+
+    private static void report(NodeContext node, DataSources sources) {
+        node.addWarning(() -> sources.statuses()
+                .flatMap(status -> status.problem().stream())
+                .sorted()
+                .reduce((some, more) -> some + ". " + more));
+        Metrics metrics = node.metrics();
+        metrics.gauges(
+                "weir.source.entries",
+                "Networks of an address list, or tree nodes of a database",
+                "source",
+                () -> values(sources, status -> (double) status.entries()));
+        metrics.gauges(
+                "weir.source.failing",
+                "1 while an address list or a database cannot be read",
+                "source",
+                () -> values(sources, status -> status.problem().isPresent() ? 1.0 : 0.0));
+        metrics.gauges(
+                "weir.source.timestamp.seconds",
+                "When a list was last read or confirmed, or a database was built",
+                "source",
+                () -> values(sources, status -> (double) status.date().getEpochSecond()));
+    }
+
+    private static Map<String, Double> values(DataSources sources, Function<DataSource.Status, Double> value) {
+        return sources.statuses().collect(Collectors.toMap(DataSource.Status::name, value, Math::max));
+    }
+}

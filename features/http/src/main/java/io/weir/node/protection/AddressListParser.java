@@ -1,0 +1,141 @@
+package io.weir.node.protection;
+
+import io.weir.config.parse.NamedFiles;
+import io.weir.config.size.HeapGuard;
+import io.weir.node.state.decide.AddressSet;
+import io.weir.policy.api.StagingException;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/** Reads a list of networks line by line, in the formats of docs/reference/policies/address.md. One for each list. */
+final class AddressListParser {
+    /** Of a download, and of a text after decompression. */
+    static final int MAX_BYTES = 128 << 20;
+
+    private static final int MAX_NETWORKS = 4_000_000;
+
+    /** The rest of a line is ignored. */
+    private static final int MAX_LINE = 1024;
+
+    private static final String EMPTY = "# empty";
+    private static final Pattern TOR_OR_JSON = Pattern.compile("ExitAddress (\\S+) .*|\\{.*\"cidr\": ?\"([^\"]+)\".*}");
+    private static final Pattern NO_ENTRY =
+            Pattern.compile("(?:ExitNode|Published|LastStatus) .*|\\{\"type\": ?\"metadata\".*");
+
+    private final String name;
+    private final boolean quotes;
+    private final AddressSet.Builder networks = new AddressSet.Builder();
+    private int number;
+    private boolean mayBeEmpty;
+
+    /** @param quotes whether errors show the line. An error page of a server may repeat the key of its URL */
+    AddressListParser(String name, boolean quotes, boolean mayBeEmpty) {
+        this.name = name;
+        this.quotes = quotes;
+        this.mayBeEmpty = mayBeEmpty;
+    }
+
+    /** @throws StagingException if it is no valid list */
+    AddressSet read(Path file) throws IOException {
+        try (InputStream raw = new BufferedInputStream(Files.newInputStream(file));
+                InputStream plain = isGzip(peek(raw)) ? new BufferedInputStream(new GZIPInputStream(raw)) : raw) {
+            readLines(new InputStreamReader(plain, NamedFiles.charset(peek(plain))));
+        } catch (EOFException | ZipException e) {
+            throw new StagingException(name + ": its gzip data is truncated or damaged");
+        } catch (HeapGuard.HeapFullException e) {
+            throw new StagingException(name + ": " + e.reason());
+        }
+        if (networks.size() == 0 && !mayBeEmpty) {
+            throw new StagingException(
+                    name + ": has no networks (expected at least one, or the line \"" + EMPTY + "\")");
+        }
+        return networks.build();
+    }
+
+    private static byte[] peek(InputStream in) throws IOException {
+        in.mark(2);
+        byte[] start = in.readNBytes(2);
+        in.reset();
+        return start;
+    }
+
+    static boolean isGzip(byte[] start) {
+        return start.length == 2 && start[0] == 0x1f && start[1] == (byte) 0x8b;
+    }
+
+    /** A {@code BufferedReader} would keep a line of any length. */
+    private void readLines(Reader in) throws IOException {
+        HeapGuard heap = HeapGuard.start();
+        char[] buffer = new char[16 * 1024];
+        char[] line = new char[MAX_LINE];
+        int length = 0;
+        long total = 0;
+        char previous = 0;
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            heap.check();
+            total += count;
+            if (total > MAX_BYTES) {
+                throw new StagingException(name + ": has more than " + MAX_BYTES + " bytes");
+            }
+            for (int i = 0; i < count; i++) {
+                char next = buffer[i];
+                if (next == '\r' || (next == '\n' && previous != '\r')) {
+                    take(new String(line, 0, length).strip());
+                    length = 0;
+                } else if (next != '\n' && length < MAX_LINE) {
+                    // The no-break space of Windows-1252 is decoded as the replacement character.
+                    line[length++] = next == '\u00a0' || next == '\ufeff' || next == '\ufffd' ? ' ' : next;
+                }
+                previous = next;
+            }
+        }
+        take(new String(line, 0, length).strip());
+    }
+
+    private void take(String line) {
+        number++;
+        mayBeEmpty |= line.equals(EMPTY);
+        String entry = before('#', before(';', line));
+        if (entry.isEmpty()) {
+            return;
+        }
+        Optional<AddressSet.IpNetwork> network =
+                AddressSet.IpNetwork.parse(entry).or(() -> embedded(line));
+        if (network.isPresent()) {
+            networks.add(network.get());
+            if (networks.size() > MAX_NETWORKS) {
+                throw new StagingException(name + ": has more than " + MAX_NETWORKS + " networks");
+            }
+        } else if (!NO_ENTRY.matcher(line).matches()) {
+            String shown = entry.length() > 50 ? entry.substring(0, 50) + "..." : entry;
+            String what = entry.startsWith("<")
+                    ? "HTML"
+                    : quotes ? "\"" + shown.replaceAll("\\p{Cc}", "?") + "\"" : "the line";
+            throw new StagingException(name + ":" + number + ": " + what + " is not an address or network");
+        }
+    }
+
+    private static String before(char comment, String line) {
+        int start = line.indexOf(comment);
+        return start < 0 ? line : line.substring(0, start).strip();
+    }
+
+    private static Optional<AddressSet.IpNetwork> embedded(String line) {
+        Matcher found = TOR_OR_JSON.matcher(line);
+        return found.matches()
+                ? AddressSet.IpNetwork.parse(
+                        found.group(found.group(1) == null ? 2 : 1).replace("\\/", "/"))
+                : Optional.empty();
+    }
+}

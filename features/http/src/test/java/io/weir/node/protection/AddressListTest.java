@@ -1,0 +1,201 @@
+package io.weir.node.protection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.config.model.AddressPolicy;
+import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.state.DataSource;
+import io.weir.node.state.DataSources;
+import io.weir.node.state.HttpCalls;
+import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestGateway;
+import io.weir.protocol.http.value.IpAddress;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("wire")
+final class AddressListTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @TempDir
+    Path folder;
+
+    private volatile String response = "HTTP/1.1 200 OK\r\nETag: \"1\"\r\nContent-Length: 10\r\n\r\n10.0.0.0/8";
+    private final TestBackend server = TestBackend.playing(connection -> {
+        connection.write((connection.request().target().startsWith("/old")
+                        ? "HTTP/1.1 302 Found\r\nLocation: /new\r\nContent-Length: 5\r\n\r\nmoved"
+                        : response)
+                .replaceFirst("\r\n", "\r\nConnection: close\r\n"));
+        connection.socket().close();
+    });
+    private static final OutboundCalls CALLS = new OutboundCalls();
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    /** Its downloads end within the call, so that one poll has their result. */
+    private DownloadedList download(String path, DataSource.Purpose purpose) {
+        String url = "http://" + server.address() + path + "?key=hush";
+        DownloadedList list =
+                new DownloadedList(AddressPolicy.shown(url), URI.create(url), folder.resolve("copy"), (call, body) -> {
+                    CompletableFuture<HttpCalls.Reply> reply =
+                            CALLS.download(call, body).toCompletableFuture();
+                    reply.handle((done, failure) -> true).join();
+                    return reply;
+                });
+        list.open(purpose);
+        return list;
+    }
+
+    private static boolean has(AddressList list, String address) {
+        return list.networks().contains(Objects.requireNonNull(IpAddress.parse(address)));
+    }
+
+    private AddressList inFile(byte[] content) throws IOException {
+        AddressList list = new AddressList.InFile("list", Files.write(folder.resolve("list"), content));
+        list.open(DataSource.Purpose.CHANGE);
+        return list;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "; DROP\n192.0.2.0/24 ; SBL1\n",
+                "\ufeff#\r\n# netset\r\n192.0.2.7\u00a0\r\n",
+                "\r192.0.2.7\r",
+                "ExitNode 0A\nPublished 2027-01-01 10:00:00\nLastStatus 2027-01-01 11:00:00\nExitAddress 192.0.2.7 2027-01-01 11:02:00\n",
+                "{\"cidr\":\"192.0.2.0/24\",\"sblid\":\"SBL1\"}\n{\"type\":\"metadata\",\"records\":1}"
+            })
+    void readsPublishedFormatsInEachEncoding(String text) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        for (byte[] content : List.of(
+                text.getBytes(StandardCharsets.UTF_8),
+                text.getBytes(StandardCharsets.UTF_16LE),
+                text.getBytes(StandardCharsets.UTF_16),
+                packed.toByteArray())) {
+            AddressList list = inFile(content);
+            assertThat(has(list, "192.0.2.7")).isTrue();
+            assertThat(has(list, "192.0.3.7")).isFalse();
+        }
+        assertThatThrownBy(() -> inFile(Arrays.copyOf(packed.toByteArray(), packed.size() - 3)))
+                .hasMessageContaining("truncated");
+    }
+
+    @Test
+    void aFileMayStartEmptyButIsEmptiedOnlyOnPurpose() throws IOException {
+        AddressList list = inFile(new byte[0]);
+        List<String> states = new ArrayList<>();
+        for (String text : List.of("10.0.0.1\n", "", "# none\n", "11.0.0.1\noops\n", "# empty\n")) {
+            Files.writeString(folder.resolve("list"), text);
+            list.poll(Instant.EPOCH, HOUR);
+            list.poll(Instant.EPOCH, HOUR);
+            states.add((has(list, "10.0.0.1") ? "listed" : "free")
+                    + (list.status().problem().isPresent() ? ", failing" : ""));
+        }
+        assertThat(states).containsExactly("listed", "listed, failing", "listed, failing", "listed, failing", "free");
+    }
+
+    @Test
+    void followsRedirectsAndRefreshesConditionallyWhenDue() {
+        DownloadedList list = download("/old", DataSource.Purpose.CHANGE);
+        list.poll(Instant.now(), HOUR);
+        assertThat(server.requests()).hasSize(2);
+        response = "HTTP/1.1 304 Not Modified\r\n\r\n";
+        list.poll(Instant.now().plus(HOUR), HOUR);
+        assertThat(server.requests().get(3).field("If-None-Match")).contains("\"1\"");
+        assertThat(has(list, "10.0.0.1")).isTrue();
+        assertThat(list.status().problem()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "200 OK\r\n\r\n<html>hush</html>\n",
+                "200 OK\r\n\r\nwrong key hush\n",
+                "200 OK\r\nContent-Length: 0\r\n\r\n",
+                "200 OK\r\nContent-Length: 99\r\n\r\n11.0.0.1\n",
+                "200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\n11.0.0.1\n\r\n",
+                "200 OK\r\n\r\n192.0.2.0/2",
+                "503 Busy\r\n\r\n11.0.0.1\n",
+                "302 Found\r\nLocation: /again\r\n\r\n",
+                "302 Found\r\nLocation: /a hush\r\n\r\n"
+            })
+    void aBrokenDownloadKeepsTheLastGoodListAlsoOverARestart(String broken) {
+        DownloadedList list = download("/", DataSource.Purpose.CHANGE);
+        response = "HTTP/1.1 " + broken;
+        Instant later = Instant.now().plus(HOUR);
+        list.poll(later, HOUR);
+        assertThat(has(list, "10.0.0.1")).isTrue();
+        assertThat(list.status().problem().orElseThrow()).contains("last good").doesNotContain("hush");
+        assertThat(has(download("/", DataSource.Purpose.DECIDED), "10.0.0.1")).isTrue();
+
+        response = TestBackend.ok("# empty");
+        list.poll(later.plusSeconds(30), HOUR);
+        assertThat(has(list, "10.0.0.1")).isFalse();
+        assertThat(list.status().problem()).isEmpty();
+    }
+
+    @Test
+    void aFailingServerRejectsAChangeButDoesNotStopANewNode() {
+        response = "HTTP/1.1 404 Not Found\r\n\r\n";
+        download("/", DataSource.Purpose.REPLAY);
+        assertThat(server.requests()).isEmpty();
+        assertThatThrownBy(() -> download("/", DataSource.Purpose.CHANGE)).hasMessageContaining("status 404");
+        assertThat(download("/", DataSource.Purpose.DECIDED).status().problem().orElseThrow())
+                .contains("counts as empty");
+    }
+
+    @Test
+    void policiesAndRevisionsShareAListUntilNoneUsesIt() {
+        DataSources sources = new DataSources(folder);
+        String document = Documents.to(server)
+                .more(
+                        """
+    - { name: r, match: { path: /r }, policies: [a, b], respond: { body: ok } }
+  policies: [{ name: a, address: { deny: ["URL"] } }, { name: b, address: { allow: ["URL"], refresh: 5m } }]
+  """
+                                .replace("URL", "http://" + server.address() + "/list"))
+                .toString();
+        try (TestGateway gateway = TestGateway.start(
+                ports -> ports.with(DataSources.class, sources).with(HttpCalls.Downloads.class, CALLS), document)) {
+            gateway.snapshots().onActivate(sources::activate);
+            gateway.change(document.replace("5m", "6m"));
+            sources.deleteUnusedCopies();
+            assertThat(server.requests()).hasSize(1);
+            assertThat(gateway.snapshots().current().sources().values())
+                    .extracting(DataSources.Used::refresh)
+                    .containsExactly(Duration.ofMinutes(6));
+            assertThat(folder).isNotEmptyDirectory();
+
+            gateway.change(Documents.to(server).toString());
+            sources.deleteUnusedCopies();
+            assertThat(sources.poll(Instant.now())).isFalse();
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+}
