@@ -29,6 +29,8 @@ final class Rejections {
     private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
     private static final Pattern PLACE =
             Pattern.compile("(listener|certificate|upstream|route) ([^ :]+): (.*)", Pattern.DOTALL);
+    private static final Pattern POLICY = Pattern.compile("policy ([^ :]+): (.*)", Pattern.DOTALL);
+    private static final String NO_ENGINE = "ModSecurity cannot be loaded";
     private static final Pattern SECRET = Pattern.compile("secret:[A-Za-z0-9._/@:-]*[A-Za-z0-9]");
 
     private final Map<Item, Rejection> rejected = new HashMap<>();
@@ -107,8 +109,23 @@ final class Rejections {
             return lines.stream().anyMatch(line -> line.item.equals(item))
                     && reject(item, place.group(3), translation, objects);
         }
-        Matcher secret = SECRET.matcher(reason);
+        Set<String> unchanged = lines(live).stream().map(Line::text).collect(Collectors.toSet());
         boolean found = false;
+        // Before the search for secrets, because the reason can quote a namespace's own text.
+        Matcher policy = POLICY.matcher(reason);
+        if (policy.matches()) {
+            Item named = new Item("policies", policy.group(1));
+            for (Line line : lines) {
+                // An attempt for each firewall would delay all other changes.
+                boolean failsAlike = policy.group(2).startsWith(NO_ENGINE)
+                        && line.text.contains("\"waf\":{")
+                        && !unchanged.contains(line.text);
+                found |= (line.item.equals(named) || failsAlike)
+                        && reject(line.item, policy.group(2), translation, objects);
+            }
+            return found;
+        }
+        Matcher secret = SECRET.matcher(reason);
         if (secret.find()) {
             for (Line line : lines) {
                 found |= line.text.contains(secret.group() + '"') && reject(line.item, reason, translation, objects);
@@ -116,7 +133,7 @@ final class Rejections {
             return found;
         }
         unexplained = reason;
-        Set<String> unchanged = lines(live).stream().map(Line::text).collect(Collectors.toSet());
+
         for (Line line : lines) {
             if (line.item.section().equals("policies")
                     && !unchanged.contains(line.text)

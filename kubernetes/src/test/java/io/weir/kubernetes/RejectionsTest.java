@@ -59,6 +59,21 @@ class RejectionsTest {
     }
 
     @Test
+    void aNamedPolicyIsLeftOutWhateverItsReasonQuotes() {
+        assertThat(blame("policy old: cannot parse secret:shop/users/auth@3")).isTrue();
+        assertThat(rejections.reasons()).containsOnlyKeys(new Item("policies", "old"));
+    }
+
+    @Test
+    void withoutTheEngineAllNewFirewallsAreLeftOutAtOnce() {
+        String part = "{'policies':[{'name':'a','waf':{}},{'name':'b','waf':{}},{'name':'waf','cors':{}}]}"
+                .replace('\'', '"');
+        Translation translation = new Translation(part, Map.of(), Set.of(), Set.of(), Map.of(), List.of(), Map.of());
+        rejections.blame("policy a: ModSecurity cannot be loaded: no such file", LIVE, translation, Map.of());
+        assertThat(rejections.reasons()).containsOnlyKeys(new Item("policies", "a"), new Item("policies", "b"));
+    }
+
+    @Test
     void anItemIsFoundByItsSecretOrItsLine() {
         assertThat(blame("secret:shop/users/auth@3, line 1: is not a user name"))
                 .isTrue();

@@ -67,7 +67,7 @@ class ProcessKubernetesTest {
         private static final String SLICES = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices/";
 
         /** They are on port 80. */
-        private static final Set<String> INGRESS_PATHS = Set.of("/members", "/sticky");
+        private static final Set<String> INGRESS_PATHS = Set.of("/members", "/sticky", "/broken", "/screened");
 
         private static final String READY = "{ ready: true }";
         private static final String TERMINATING = "{ ready: false, serving: true, terminating: true }";
@@ -170,6 +170,7 @@ class ProcessKubernetesTest {
                 run("rotation", this::aRenewedSecretIsServedAndIsInNoRevisionOrLog);
                 run("bad objects", this::badObjectsAffectOnlyThemselves);
                 run("Ingress", this::anIngressGetsItsUsersFromASecretAndItsEvents);
+                run("ModSecurity", this::aBrokenSnippetClosesOnlyItsIngress);
                 run("rolling deployment", this::aRollingDeploymentLosesNoRequestAndMakesNoRevision);
                 run("takeover", this::noChangeIsLostWhenTheControllersNodeIsKilled);
                 run("outage", this::trafficGoesOnWithoutTheApiServerAlsoAfterARestart);
@@ -304,6 +305,23 @@ class ProcessKubernetesTest {
                             .at("/status/loadBalancer/ingress/0/ip")
                             .asText()
                             .equals("192.0.2.7"));
+        }
+
+        private void aBrokenSnippetClosesOnlyItsIngress() {
+            String snippet =
+                    "nginx.ingress.kubernetes.io/modsecurity-snippet: 'SecRuleEngine On SecAction \"id:1,phase:1,%s\"'";
+            ingress("broken", snippet.formatted("denny"));
+            ingress("screened", snippet.formatted("deny"));
+            awaitOnAll("/screened", answer -> answer.status() == 403);
+            awaitOnAll("/broken", answer -> answer.status() == 503);
+            Await.until(() -> "an event with the cause", () -> api.get(
+                            "/api/v1/namespaces/shop/events?fieldSelector=involvedObject.name=broken")
+                    .toString()
+                    .contains("denny"));
+            for (String name : List.of("broken", "screened")) {
+                ingress(name, "");
+                awaitOnAll("/" + name, answer -> answer.status() == 200);
+            }
         }
 
         private void aRollingDeploymentLosesNoRequestAndMakesNoRevision() throws Exception {
