@@ -194,6 +194,9 @@ final class NginxConditions {
         if (!template.contains("{")) {
             return new Test(Condition.of(holds.test(template)));
         }
+        if (NginxCountries.isTemplate(template)) {
+            return new Test(NginxCountries.condition(template, holds));
+        }
         return switch (template) {
             case "{request.scheme}" -> listeners(state, socket -> holds.test(socket.tls ? "https" : "http"));
             case "{?https}" -> listeners(state, socket -> holds.test(socket.tls ? "on" : ""));
@@ -304,6 +307,9 @@ final class NginxConditions {
                 .filter(entry -> !entry.name.matches("default|hostnames|volatile"))
                 .sorted(Comparator.comparingInt(entry -> order(table, entry)))
                 .toList();
+        if (NginxCountries.isTemplate(state.expand(table.value()))) {
+            entries = NginxCountries.joined(entries);
+        }
         List<Test> tests =
                 entries.stream().map(entry -> entry(table, entry, state)).toList();
         if (!tests.stream().allMatch(test -> test.condition.isExact())

@@ -74,6 +74,7 @@ final class NginxImport {
     void convert(Statement root) {
         Statement http = root.all("http").isEmpty() ? root : root.child("http").taken();
         http.all("server").forEach(NginxFileTests::replace);
+        NginxCountries.addDatabases(http, draft);
         List<NginxScope> servers = http.all("server").stream()
                 .map(server -> new NginxScope(List.of(server.taken(), http)))
                 .toList();

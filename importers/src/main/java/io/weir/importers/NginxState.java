@@ -118,6 +118,10 @@ final class NginxState {
         if (variables.containsKey(name)) {
             return variables.get(name);
         }
+        Optional<String> country = NginxCountries.template(scope.http(), name);
+        if (country.isPresent()) {
+            return country.get();
+        }
         return switch (name) {
             case "uri", "document_uri" -> path.text();
             case "scheme" -> ofListeners(socket -> socket.tls ? "https" : "http", "{request.scheme}");
