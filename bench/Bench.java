@@ -18,6 +18,8 @@ final class Bench {
             case "cache" -> new CacheBench(options).run();
             case "auth" -> new AuthBench(options).run();
             case "policies" -> new PolicyBench(options).run();
+            case "protection" -> new ProtectionBench(options).run();
+            case "rule-set" -> new RuleSetBench(options).run();
             case "cluster" -> new ClusterBench(options).run();
             case "budget" -> new BudgetBench(options).run();
             case "customers" -> new CustomersBench(options).run();

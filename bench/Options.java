@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * What was asked for.
  *
- * @param rows the groups of {@link RequestBench}; or rows of {@link PolicyBench}, {@link ClusterBench} or {@link OverloadBench}, where none means all
+ * @param rows the groups of {@link RequestBench}; or rows of {@link PolicyBench}, {@link ClusterBench} or {@link OverloadBench}, where none means all; or the folder for {@link RuleSetBench}
  * @param releases the folders of the distributions to measure, by name
  */
 record Options(
@@ -25,10 +25,11 @@ record Options(
             """
             usage: weir bench [all|GROUP...|baseline] [--beside DIR]... [--quick] [--rounds N] [--seconds N]
                    weir bench auth|websocket|cache [--quick] [--rounds N] [--seconds N]
-                   weir bench policies [ROW...] [--quick] [--rounds N] [--seconds N]
+                   weir bench policies|protection [ROW...] [--quick] [--rounds N] [--seconds N]
                    weir bench cluster [ROW...] [--quick]
                    weir bench budget|customers|steady|loops|kubernetes [--quick]
                    weir bench regions
+                   weir bench rule-set DIR
                    weir bench overload [ROW...] [--quick] [--only-weir]
               all                Weir beside the nginx and HAProxy on the PATH, against its targets; in these groups:
                 plain, full              HTTP/1.1, without and with gateway policies
@@ -39,6 +40,11 @@ record Options(
               baseline           plain without Weir
               auth               cost of authentication policies
               policies           CPU and allocated bytes of each policy, against their targets; a row is one such as validate or xml
+              protection         CPU of a request with the policies for the open internet; COUNTRY_DATABASE names a real database
+                ban, banned              a route with a ban; a banned address
+                list, country            a list of 1,000,000 networks; a rule on countries
+                waf, waf-json            the Core Rule Set on a GET; on 2 kB of JSON
+                saturated                delays of a plain route while the firewall is saturated
               websocket          10,000 idle WebSockets: memory and CPU
               cache              cache hits, compared with nginx and Varnish
               cluster            3, 9 and 25 nodes against their targets; the exit status is 1 if one is missed
@@ -61,6 +67,7 @@ record Options(
               steady             delays beside HAProxy with 20,000 routes, 100,000 users and changes (--quick: a tenth), against their targets
               loops              the writes that event loops share; the rate of two loops against one (not with --quick)
               kubernetes         the controller on 3 nodes with 1,000 and 5,000 routes (--quick: a tenth), against its targets
+              rule-set           the regression tests of the Core Rule Set in DIR, through nginx and Weir; the exit status is 1 if Weir passes fewer
               --dist DIR         measure this distribution, and build nothing
               --beside DIR       also measure this distribution, such as an earlier release""";
 
@@ -82,6 +89,8 @@ record Options(
         for (int i = 0; i < args.length; i++) {
             if (kind.equals("cluster") && ClusterBench.ROWS.contains(args[i])
                     || kind.equals("policies") && PolicyBench.NAMES.contains(args[i])
+                    || kind.equals("rule-set") && rows.isEmpty() && !args[i].startsWith("--")
+                    || kind.equals("protection") && ProtectionBench.NAMES.contains(args[i])
                     || kind.equals("overload") && OverloadBench.ROWS.contains(args[i])) {
                 rows.add(args[i]);
                 continue;
@@ -92,7 +101,7 @@ record Options(
                 continue;
             }
             switch (args[i]) {
-                case "all", "baseline", "auth", "policies", "websocket", "cache", "cluster", "budget", "customers", "steady", "loops", "overload", "kubernetes" -> kind = args[i];
+                case "all", "baseline", "auth", "policies", "websocket", "cache", "cluster", "budget", "customers", "steady", "loops", "overload", "kubernetes", "protection", "rule-set" -> kind = args[i];
                 case "--beside" -> {
                     Path other = Path.of(args[++i]).toAbsolutePath().normalize();
                     releases.put(Subject.WEIR + " " + other.getFileName().toString().replaceFirst("^weir-", ""), other);
@@ -122,7 +131,7 @@ record Options(
                 kind,
                 rows,
                 rounds > 0 ? rounds : alternates ? (quick ? 3 : 9) : quick ? 2 : 3,
-                seconds > 0 ? seconds : alternates ? (quick ? 1 : 2) : quick || kind.equals("policies") ? 2 : 5,
+                seconds > 0 ? seconds : alternates ? (quick ? 1 : 2) : quick || kind.matches("policies|protection") ? 2 : 5,
                 quick,
                 onlyWeir,
                 date,

@@ -21,6 +21,12 @@ final class PolicyBench {
     private static final int MAX_STOP_MILLIS = 20;
     private static final int MAX_WARM_UP_ROUNDS = 10;
 
+    static final String ORDER = IntStream.range(0, 24)
+            .mapToObj(i -> "{\"sku\":\"A-%d\",\"name\":\"Article number %d\",\"quantity\":%d,\"price\":19.9,\"gift\":false}"
+                    .formatted(100 + i, i, 1 + i % 3))
+            .collect(Collectors.joining(",", "{\"id\":4711,\"status\":\"shipped\",\"items\":[", "]"))
+            + ",\"usage\":{\"prompt_tokens\":500,\"completion_tokens\":200}}";
+
     /** The compiler counts as done when it takes less than this part of the node's CPU. */
     private static final double COMPILING = 0.1;
 
@@ -81,6 +87,10 @@ final class PolicyBench {
 
     private record Cost(double cpuMicros, double bytes) {}
 
+    interface Load {
+        void run() throws IOException, InterruptedException;
+    }
+
     private final Options options;
     private final Report report;
     private Lab lab;
@@ -119,24 +129,19 @@ final class PolicyBench {
     }
 
     private void start() throws IOException, InterruptedException {
-        String order = IntStream.range(0, 24)
-                .mapToObj(i -> "{\"sku\":\"A-%d\",\"name\":\"Article number %d\",\"quantity\":%d,\"price\":19.9,\"gift\":false}"
-                        .formatted(100 + i, i, 1 + i % 3))
-                .collect(Collectors.joining(",", "{\"id\":4711,\"status\":\"shipped\",\"items\":[", "]"))
-                + ",\"usage\":{\"prompt_tokens\":500,\"completion_tokens\":200}}";
-        write("order.json", order);
+        write("order.json", ORDER);
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(lab.work.resolve("order.json.gz")))) {
-            out.write(order.getBytes(StandardCharsets.UTF_8));
+            out.write(ORDER.getBytes(StandardCharsets.UTF_8));
         }
         write("prompt.json", prompt(2_000));
         write("long-prompt.json", prompt(100_000));
-        write("query.json", "{\"query\":\"query($order: Order) { price(order: $order) { id items { sku price } } }\",\"variables\":{\"order\":" + order + "}}");
-        write("call.json", "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"tools/call\",\"params\":{\"name\":\"order\",\"arguments\":" + order + "}}");
+        write("query.json", "{\"query\":\"query($order: Order) { price(order: $order) { id items { sku price } } }\",\"variables\":{\"order\":" + ORDER + "}}");
+        write("call.json", "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"tools/call\",\"params\":{\"name\":\"order\",\"arguments\":" + ORDER + "}}");
         int users = options.quick() ? USERS / 10 : USERS;
         UserTokens tokens = new UserTokens(lab, users);
         Files.write(lab.work.resolve("tokens.txt"), IntStream.range(0, users).mapToObj(user -> "Bearer " + tokens.text(user)).toList());
 
-        lab.word("ORDER", order);
+        lab.word("ORDER", ORDER);
         lab.word("ROUTES", ROWS.stream()
                 .map(row -> route("with-" + row.name(), (row.base().isEmpty() ? "" : row.base() + ", ") + row.policies())
                         + route("without-" + row.name(), row.base()))
@@ -198,11 +203,15 @@ final class PolicyBench {
     }
 
     private void warmUp(String prefix, Row row) throws IOException, InterruptedException {
-        Subject subject = subject(prefix + row.name(), row.headers());
+        warmUp(subject(prefix + row.name(), row.headers()), () -> round(prefix, row));
+    }
+
+    /** Repeats the load until the node's compiler is done. */
+    static void warmUp(Subject subject, Load load) throws IOException, InterruptedException {
         for (int round = 0; round < MAX_WARM_UP_ROUNDS; round++) {
             double all = subject.cpuMicros();
             double compiler = subject.cpuMicros("Compiler");
-            round(prefix, row);
+            load.run();
             if (subject.cpuMicros("Compiler") - compiler < COMPILING * (subject.cpuMicros() - all)) {
                 return;
             }
