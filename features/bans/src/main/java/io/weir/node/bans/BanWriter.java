@@ -10,6 +10,7 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.RecordTexts;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +59,31 @@ final class BanWriter {
 
     // Confined to the thread.
     private final StrikeCounts counts = new StrikeCounts(MAX_KEYS, MAX_STRIKES);
-    private final Set<String> pending = new HashSet<>();
-    private long writesFullAtNanos;
+    private final Map<String, Writes> writesByPolicy = new HashMap<>();
     private boolean evicting;
 
     private record Warning(String text, long until) {}
+
+    /** Those of one policy, so that a flood on one does not delay the bans of another. */
+    private static final class Writes {
+        final Set<String> pending = new HashSet<>();
+        private long fullAtNanos;
+
+        boolean tryAcquire(long nowMillis) {
+            long now = TimeUnit.MILLISECONDS.toNanos(nowMillis);
+            // The clock may have been set back.
+            fullAtNanos = Math.min(fullAtNanos, now + WRITES.intervalNanos() * WRITES.burst());
+            if (!WRITES.admits(fullAtNanos, now)) {
+                return false;
+            }
+            fullAtNanos = WRITES.after(fullAtNanos, now);
+            return true;
+        }
+
+        boolean isIdle(long nowMillis) {
+            return pending.isEmpty() && fullAtNanos <= TimeUnit.MILLISECONDS.toNanos(nowMillis);
+        }
+    }
 
     /** @param storedText the entry with an id, or an empty text. It changes after the table */
     BanWriter(
@@ -79,7 +100,8 @@ final class BanWriter {
         thread = task -> scheduler.schedule(task, Duration.ZERO);
         expiry = new OnDemandTask("ban-counts", EXPIRY_INTERVAL, scheduler, () -> {
             counts.expire(clock.millis());
-            return counts.keys() > 0;
+            writesByPolicy.values().removeIf(writes -> writes.isIdle(clock.millis()));
+            return counts.keys() > 0 || !writesByPolicy.isEmpty();
         });
     }
 
@@ -109,38 +131,39 @@ final class BanWriter {
         String id = strikes.key().id();
         String before = storedText.apply(id);
         Ban last = table.get(id);
-        if (!terms.counts(time, last)
-                || !counts.add(id, terms, strikes.count(), time, clock.millis())
-                || pending.contains(id)) {
+        if (!terms.counts(time, last) || !counts.add(id, terms, strikes.count(), time, clock.millis())) {
             return;
         }
-        if (pending.size() >= MAX_PENDING) {
-            postpone("they are due faster than they can be written");
+        Writes writes = writesByPolicy.computeIfAbsent(strikes.key().policy(), policy -> new Writes());
+        if (writes.pending.size() >= MAX_PENDING) {
+            postpone("too many are due at once");
             return;
         }
-        pending.add(id);
+        if (!writes.pending.add(id)) {
+            return;
+        }
         String reason = terms.after() == 1
                 ? strikes.cause()
                 : terms.after() + " responses within " + Units.duration(Duration.ofMillis(terms.withinMillis()))
                         + ", last " + strikes.cause();
         scheduler.schedule(
-                () -> write(id, before, terms.next(strikes.key(), last, reason, clock.millis())),
+                () -> write(writes, id, before, terms.next(strikes.key(), last, reason, clock.millis())),
                 strikes.standby() ? STANDBY_DELAY : Duration.ZERO);
     }
 
-    private void write(String id, String before, Ban ban) {
-        if (!pending.contains(id)) {
-            return;
-        } // the entry has changed
-        if (!tryAcquireWrite()) {
-            pending.remove(id);
-            postpone("they are due faster than they can be written");
+    private void write(Writes writes, String id, String before, Ban ban) {
+        if (!writes.pending.contains(id)) {
+            return; // the entry has changed
+        }
+        if (!writes.tryAcquire(clock.millis())) {
+            writes.pending.remove(id);
+            postpone("too many are due at once");
             return;
         }
         store.replace(Map.of(id, before), Map.of(id, RecordTexts.encode(ban)))
                 .whenCompleteAsync(
                         (written, failure) -> {
-                            pending.remove(id);
+                            writes.pending.remove(id);
                             if (failure != null) {
                                 postpone("the log has not confirmed them");
                             } else if (written) {
@@ -150,17 +173,6 @@ final class BanWriter {
                             }
                         },
                         thread);
-    }
-
-    private boolean tryAcquireWrite() {
-        long now = TimeUnit.MILLISECONDS.toNanos(clock.millis());
-        // The clock may have been set back.
-        writesFullAtNanos = Math.min(writesFullAtNanos, now + WRITES.intervalNanos() * WRITES.burst());
-        if (!WRITES.admits(writesFullAtNanos, now)) {
-            return false;
-        }
-        writesFullAtNanos = WRITES.after(writesFullAtNanos, now);
-        return true;
     }
 
     /** Without conditions, which a busy table would seldom meet. At worst, a ban that was renewed this moment ends early. */
@@ -196,7 +208,7 @@ final class BanWriter {
         if (used) {
             thread.execute(() -> ids.forEach(id -> {
                 counts.forget(id);
-                pending.remove(id);
+                writesByPolicy.values().forEach(writes -> writes.pending.remove(id));
             }));
         }
     }

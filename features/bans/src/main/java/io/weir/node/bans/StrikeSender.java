@@ -150,6 +150,7 @@ final class StrikeSender {
             terms.clear();
             strikes.clear();
             chars = 0;
+            time = Long.MAX_VALUE;
             if (underWay.getOrDefault(node, 0) >= MAX_CALLS_PER_NODE) {
                 lost.add(count);
                 return;

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class BanSimulationTest {
     private static final long HOUR = 3_600_000;
     private static final BanTerms TERMS = new BanTerms(20, 60_000, HOUR, 3 * HOUR, 24 * HOUR, false);
-    private static final BanKey SCANNER = address(-1);
+    private static final BanTerms AT_ONCE = new BanTerms(1, 60_000, HOUR, HOUR, HOUR, false);
+private static final BanKey SCANNER = address(-1);
 
     private static BanKey address(int number) {
         return BanKey.of("p", new Prefix(true, (long) number << 32, 32));
@@ -138,11 +139,10 @@ class BanSimulationTest {
         Bans node = cluster.start("a");
         Ban manual = new Ban(SCANNER, node.now(), node.now() + HOUR / 2, node.now() + HOUR, 1, "", "admin", false);
         node.store().put(Map.of(SCANNER.id(), RecordTexts.encode(manual)));
-        BanTerms atOnce = new BanTerms(1, 60_000, HOUR, HOUR, HOUR, false);
         int seconds = 1_050;
         for (int second = 0; second < seconds; second++) {
             for (int i = 0; i < 40; i++) {
-                node.strike(address(second * 40 + i), atOnce, "404");
+                node.strike(address(second * 40 + i), AT_ONCE, "404");
             }
             cluster.run(1_000);
         }
@@ -154,6 +154,15 @@ class BanSimulationTest {
     }
 
     @Test
+void aFloodOnOnePolicyDoesNotDelayAnother() {
+SimulatedBans cluster = new SimulatedBans(1);
+Bans node = cluster.start("a");
+for (int i = 0; i < 2_000; i++) { node.strike(new BanKey("other", true, "c" + i, ""), AT_ONCE, "404"); }
+strike(cluster, 20);
+assertThat(cluster.log).hasSize(BanWriter.WRITES.burst() + 1).containsKey(SCANNER.id());
+}
+
+@Test
     void aScannerIsCountedAmongAMillionOtherAddresses() {
         StrikeCounts counts = new StrikeCounts(100_000, 1_000_000);
         for (int i = 1; i <= 1_000_000; i++) {
