@@ -51,6 +51,7 @@ Architecture: all
 Maintainer: The Weir project
 Installed-Size: $size
 Depends: openjdk-17-jre-headless | java17-runtime-headless, passwd
+Suggests: libmodsecurity3, modsecurity-crs
 Section: httpd
 Priority: optional
 Description: clustered API gateway and load balancer

@@ -15,6 +15,7 @@ BuildArch: noarch
 AutoReqProv: no
 Requires: (jre-17-headless or jre-21-headless or jre-25-headless)
 Requires(post): /usr/sbin/useradd
+Suggests: libmodsecurity, mod_security_crs
 
 %description
 Its nodes share rate limits, sessions and configuration without a database.

@@ -316,6 +316,8 @@ run_tests() {
     command -v pebble >/dev/null && command -v pebble-challtestsrv >/dev/null || missing="$missing pebble"
     PATH=$PATH:/usr/sbin command -v knotd >/dev/null || missing="$missing knot"
     command -v prometheus >/dev/null || missing="$missing prometheus"
+    PATH=$PATH:/usr/sbin:/sbin ldconfig -p | grep -qF libmodsecurity.so.3 || missing="$missing libmodsecurity3"
+    [ -d /usr/share/modsecurity-crs/rules ] || missing="$missing modsecurity-crs"
     PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
     PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
     need_fault_tools

@@ -51,8 +51,8 @@ public enum DenialReason {
     BANNED,
     CROSS_ORIGIN,
     WEBSOCKET_REFUSED,
-WAF_DENIED,
-/** The response is the backend's own. */
+    WAF_DENIED,
+    /** The response is the backend's own. */
     BACKEND,
     /** A fixed response, or a policy whose problem type has the cause. */
     OTHER;
@@ -74,7 +74,7 @@ WAF_DENIED,
             case "cross-origin", "preflight-refused" -> CROSS_ORIGIN;
             case "websocket-refused" -> WEBSOCKET_REFUSED;
             case "waf-denied" -> WAF_DENIED;
-default -> OTHER;
+            default -> OTHER;
         };
     }
 }

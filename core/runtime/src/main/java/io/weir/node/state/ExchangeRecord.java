@@ -88,8 +88,8 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Null unless the request was for a model or a priced tool. */
     public @Nullable ModelUse model;
 
-/** Null unless the policy {@code waf} has checked the request. */
-public @Nullable RuleMatches ruleMatches;
+    /** Null unless the policy {@code waf} has checked the request. */
+    public @Nullable RuleMatches ruleMatches;
 
     public @Nullable String coding;
     public long plainBytes;
@@ -211,7 +211,8 @@ public @Nullable RuleMatches ruleMatches;
         cache = null;
         operation = null;
         mcpCall = null;
-        model = null; ruleMatches = null;
+        model = null;
+        ruleMatches = null;
         coding = null;
         plainBytes = 0;
         codedBytes = 0;

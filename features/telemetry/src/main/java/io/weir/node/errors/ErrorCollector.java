@@ -1,11 +1,11 @@
 package io.weir.node.errors;
 
-import io.weir.node.state.RuleMatches;
 import io.weir.node.errors.ErrorGroup.Seen;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.ExchangeRecord.Reset;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.RuleMatches;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.ErrorsReport.Sample;
 import io.weir.protocol.grpc.GrpcCode;
@@ -49,12 +49,14 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
     public void accept(ExchangeRecord exchange) {
         Reset reset = exchange.reset;
         GrpcCode code = exchange.grpcCode;
-RuleMatches matches = exchange.ruleMatches;
-if (matches != null && matches.outcome().endsWith("denied")) {
- count(exchange, true, "waf-denied", exchange.effectiveStatus(), rulesCause(matches));
- return;
-}
-if (matches != null && matches.outcome().endsWith("detected")) { count(exchange, true, "waf-detected", 0, rulesCause(matches)); }
+        RuleMatches matches = exchange.ruleMatches;
+        if (matches != null && matches.outcome().endsWith("denied")) {
+            count(exchange, true, "waf-denied", exchange.effectiveStatus(), rulesCause(matches));
+            return;
+        }
+        if (matches != null && matches.outcome().endsWith("detected")) {
+            count(exchange, true, "waf-detected", 0, rulesCause(matches));
+        }
         if (exchange.problemType != null) {
             int status = exchange.problem == null ? exchange.status : exchange.problem.status();
             count(exchange, status < 500, exchange.problemType, status, problemCause(exchange));
@@ -77,9 +79,12 @@ if (matches != null && matches.outcome().endsWith("detected")) { count(exchange,
     }
 
     /** Without the variables, whose names a client could vary to make any number of groups. */
-private static String rulesCause(RuleMatches matches) { String rules = matches.rules(); return rules == null ? "A limit of the rules" : "Rules " + rules; }
+    private static String rulesCause(RuleMatches matches) {
+        String rules = matches.rules();
+        return rules == null ? "A limit of the rules" : "Rules " + rules;
+    }
 
-private static String responseType(ExchangeRecord exchange) {
+    private static String responseType(ExchangeRecord exchange) {
         return exchange.endpoint == null ? "local-response" : UPSTREAM_RESPONSE;
     }
 

@@ -78,9 +78,14 @@ final class AccessLogFormatter {
                 text("reason", ExchangeRecord::reason),
                 text("policy", exchange -> exchange.policy),
                 text("detail", exchange -> exchange.headFault),
-text("waf", exchange -> exchange.ruleMatches == null ? null : exchange.ruleMatches.outcome()),
-new Field("wafRules", exchange -> { String rules = exchange.ruleMatches == null ? null : exchange.ruleMatches.rules(); if (rules != null) { line.text(rules, JsonLine.MAX_LONG); } }),
-text("wafTargets", exchange -> exchange.ruleMatches == null ? null : exchange.ruleMatches.targets()),
+                text("waf", exchange -> exchange.ruleMatches == null ? null : exchange.ruleMatches.outcome()),
+                new Field("wafRules", exchange -> {
+                    String rules = exchange.ruleMatches == null ? null : exchange.ruleMatches.rules();
+                    if (rules != null) {
+                        line.text(rules, JsonLine.MAX_LONG);
+                    }
+                }),
+                text("wafTargets", exchange -> exchange.ruleMatches == null ? null : exchange.ruleMatches.targets()),
                 new Field(
                         "requestId",
                         exchange -> line.text(exchange.requestId, 0, exchange.requestIdLength, JsonLine.MAX_SHORT)),

@@ -79,9 +79,11 @@ final class JsonLine {
         length += name.length;
     }
 
-    void text(String value) { text(value, MAX_SHORT); }
+    void text(String value) {
+        text(value, MAX_SHORT);
+    }
 
-void text(String value, int maxLength) {
+    void text(String value, int maxLength) {
         quote();
         byte[] to = bytes;
         int at = length;

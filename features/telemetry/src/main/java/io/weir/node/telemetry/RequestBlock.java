@@ -133,7 +133,8 @@ final class RequestBlock {
         names[at++] = exchange.problemType;
         names[at++] = exchange.reason();
         names[at++] = exchange.policy;
-        names[at++] = exchange.headFault;
+        String rules = exchange.ruleMatches == null ? null : exchange.ruleMatches.rules();
+        names[at++] = rules == null ? exchange.headFault : cut("waf rules " + rules);
         names[at++] = exchange.cache;
         names[at++] = exchange.model;
         nextName = at;

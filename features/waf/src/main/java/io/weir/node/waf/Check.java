@@ -9,8 +9,16 @@ import java.util.concurrent.CompletableFuture;
  * @param size in bytes
  * @param result is cancelled if the request ends first
  */
-record Check(WafPolicy policy, RuleSet rules, Transaction transaction, String route, String client, long size, long queuedNanos,
-        CompletableFuture<Verdict> result) implements FairQueue.Item {
+record Check(
+        WafPolicy policy,
+        RuleSet rules,
+        Transaction transaction,
+        String route,
+        String client,
+        long size,
+        long queuedNanos,
+        CompletableFuture<Verdict> result)
+        implements FairQueue.Item {
     void fail(Verdict.Kind why) {
         result.complete(Verdict.of(why));
     }

@@ -1,5 +1,7 @@
 package io.weir.node.waf;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -12,13 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.byref.PointerByReference;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * An engine process: it runs the commands of {@link Pipe} one after the other, and ends with its standard input. Each part of the rules
@@ -29,9 +30,9 @@ public final class EngineMain {
     private static final Pattern NOT_SHAREABLE = Pattern.compile("(?i)SecRuleUpdate");
 
     private static final int F_SETFD = 2;
-private static final int FD_CLOEXEC = 1;
+    private static final int FD_CLOEXEC = 1;
 
-private final LibModSecurity library;
+    private final LibModSecurity library;
     private final Pipe pipe;
     private final Path folder;
     private final Inspector inspector;
@@ -60,13 +61,16 @@ private final LibModSecurity library;
             Pipe pipe = new Pipe(System.in, new BufferedOutputStream(new FileOutputStream("/dev/fd/1")));
             EngineMain engine;
             try {
-                LibModSecurity library = LibraryLoader.create(LibModSecurity.class).failImmediately().load(arguments[0]);
+                LibModSecurity library = LibraryLoader.create(LibModSecurity.class)
+                        .failImmediately()
+                        .load(arguments[0]);
                 library.dup2(2, 1);
-// A program that a rule starts must not keep the pipe open after this process has ended.
-IntStream.range(3, 1024).forEach(descriptor -> library.fcntl(descriptor, F_SETFD, FD_CLOEXEC));
+                // A program that a rule starts must not keep the pipe open after this process has ended.
+                IntStream.range(3, 1024).forEach(descriptor -> library.fcntl(descriptor, F_SETFD, FD_CLOEXEC));
                 engine = new EngineMain(library, pipe, Path.of(arguments[1]));
             } catch (LinkageError e) {
-                pipe.writeText(String.valueOf(e.getMessage()).lines().findFirst().orElse("no reason"));
+                pipe.writeText(
+                        String.valueOf(e.getMessage()).lines().findFirst().orElse("no reason"));
                 pipe.out.flush();
                 return;
             }
@@ -103,7 +107,8 @@ IntStream.range(3, 1024).forEach(descriptor -> library.fcntl(descriptor, F_SETFD
         if (command == Pipe.CHECK) {
             boolean allPhases = pipe.in.readBoolean();
             Transaction transaction = pipe.readTransaction();
-            return () -> pipe.writeVerdict(inspector.check(Objects.requireNonNull(compiled.get(set)), allPhases, transaction));
+            return () -> pipe.writeVerdict(
+                    inspector.check(Objects.requireNonNull(compiled.get(set)), allPhases, transaction));
         }
         List<String> parts = pipe.readTexts();
         Map<String, List<String>> added = new HashMap<>();
@@ -159,7 +164,8 @@ IntStream.range(3, 1024).forEach(descriptor -> library.fcntl(descriptor, F_SETFD
 
     /** The library finds data files only beside a file of rules. */
     private boolean parse(long rules, List<String> source, PointerByReference error) throws IOException {
-        Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectory(
+                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         List<Path> files = new ArrayList<>();
         try {
             files.add(Files.writeString(folder.resolve("rules.conf"), source.get(0) + "\n", ISO_8859_1));

@@ -37,6 +37,7 @@ final class EnginePool implements Executor {
 
     /** A client whose check took this long, or ended an engine, may only use half of the workers for a minute. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final long CONFINED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Checks that the pool's thread has not seen yet. There are only so many if it lacks the CPU. */
@@ -89,10 +90,14 @@ final class EnginePool implements Executor {
             }
         });
         try {
-            trial.result().orTimeout(2 * LOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            trial.result()
+                    .orTimeout(2 * LOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof RulesException rejected ? rejected : RulesException.invalid(
-                    "the engine could not load the rules: " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            throw e.getCause() instanceof RulesException rejected
+                    ? rejected
+                    : RulesException.invalid("the engine could not load the rules: "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         }
     }
 
@@ -165,7 +170,7 @@ final class EnginePool implements Executor {
         }
         if (waiting > 0 || !workers.stream().allMatch(worker -> worker.isFree(now))) {
             LockSupport.parkNanos(TICK_NANOS);
-        } else if (wanted.hasLeases()) {
+        } else if (wanted.needsSweep()) {
             LockSupport.parkNanos(SWEEP_NANOS);
         } else {
             LockSupport.park();
@@ -175,10 +180,12 @@ final class EnginePool implements Executor {
     private void tick(long now) {
         tickedNanos = now;
         workers.forEach(worker -> worker.killIfOverdue(now));
-        queue.expire(check -> check.result().isDone() || now - check.queuedNanos() > check.policy().timeout().toNanos(),
+        queue.expire(
+                check -> check.result().isDone()
+                        || now - check.queuedNanos() > check.policy().timeout().toNanos(),
                 check -> check.fail(Verdict.Kind.TIMEOUT));
         confinedSince.values().removeIf(since -> now - since > CONFINED_NANOS);
-        if (wanted.hasLeases() && now - sweptNanos >= SWEEP_NANOS) {
+        if (wanted.needsSweep() && now - sweptNanos >= SWEEP_NANOS) {
             sweep(now);
         }
     }
@@ -221,44 +228,66 @@ final class EnginePool implements Executor {
     }
 
     private void attempt(EngineWorker worker, Trial trial) {
-        worker.run(LOAD_TIMEOUT, engine -> {
-            engine.load(trial.rules());
-            return trial;
-        }, this::accept, trial.result()::completeExceptionally);
+        worker.run(
+                LOAD_TIMEOUT,
+                engine -> {
+                    engine.load(trial.rules());
+                    return trial;
+                },
+                this::accept,
+                trial.result()::completeExceptionally);
     }
 
     private void update(EngineWorker worker) {
         List<RuleSet> sets = wanted.sets();
         long version = wanted.version();
-        worker.run(LOAD_TIMEOUT, engine -> {
-            for (RuleSet set : sets) {
-                engine.load(set);
-            }
-            engine.retain(sets);
-            return version;
-        }, loaded -> worker.version = loaded, failure -> {
-            if (failure instanceof RulesException) {
-                worker.backOff();
-                onFailure.accept("could not load the rules again: " + failure.getMessage());
-            }
-        });
+        worker.run(
+                LOAD_TIMEOUT,
+                engine -> {
+                    for (RuleSet set : sets) {
+                        try {
+                            engine.load(set);
+                        } catch (RulesException e) {
+                            execute(() -> wanted.markBroken(set, System.nanoTime()));
+                            throw e;
+                        }
+                    }
+                    engine.retain(sets);
+                    return version;
+                },
+                loaded -> worker.version = loaded,
+                failure -> {
+                    if (failure instanceof RulesException) {
+                        worker.backOff();
+                        onFailure.accept("could not load the rules again: " + failure.getMessage());
+                    }
+                });
     }
 
     private void check(EngineWorker worker, Check check, long began) {
+        if (wanted.isBroken(check.rules())) {
+            check.fail(Verdict.Kind.ENGINE_FAILED);
+            return;
+        }
         WafPolicy policy = check.policy();
-        worker.run(policy.timeout(), engine -> {
-            Transaction plain = check.transaction().decoded(policy);
-            return plain.request().cut && policy.deniesOversize() ? Verdict.of(Verdict.Kind.TOO_LARGE)
-                    : engine.check(check.rules(), !policy.blocks(), plain);
-        }, verdict -> {
-            worker.resetBackoff();
-            if (System.nanoTime() - began > SLOW_NANOS) {
-                confinedSince.put(check.client(), System.nanoTime());
-            }
-            check.result().complete(verdict);
-        }, failure -> {
-            confinedSince.put(check.client(), System.nanoTime());
-            check.fail(failure instanceof TimeoutException ? Verdict.Kind.TIMEOUT : Verdict.Kind.ENGINE_FAILED);
-        });
+        worker.run(
+                policy.timeout(),
+                engine -> {
+                    Transaction plain = check.transaction().decoded(policy);
+                    return plain.request().cut && policy.deniesOversize()
+                            ? Verdict.of(Verdict.Kind.TOO_LARGE)
+                            : engine.check(check.rules(), !policy.blocks(), plain);
+                },
+                verdict -> {
+                    worker.resetBackoff();
+                    if (System.nanoTime() - began > SLOW_NANOS) {
+                        confinedSince.put(check.client(), System.nanoTime());
+                    }
+                    check.result().complete(verdict);
+                },
+                failure -> {
+                    confinedSince.put(check.client(), System.nanoTime());
+                    check.fail(failure instanceof TimeoutException ? Verdict.Kind.TIMEOUT : Verdict.Kind.ENGINE_FAILED);
+                });
     }
 }

@@ -20,9 +20,10 @@ final class EngineProcess implements AutoCloseable {
     static final String LIBRARY = "libmodsecurity.so.3";
 
     /** The library's parsers are recursive, hence the stack. A crash must leave no file with the data of a request. */
-    private static final String OPTIONS = "-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC -Xms8m -Xmx256m -Xmn4m -Xss8m"
-            + " -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -XX:+SuppressFatalErrorMessage"
-            + " -XX:-CreateCoredumpOnCrash -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED";
+    private static final String OPTIONS =
+            "-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC -Xms8m -Xmx256m -Xmn4m -Xss8m"
+                    + " -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -XX:+SuppressFatalErrorMessage"
+                    + " -XX:-CreateCoredumpOnCrash -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED";
 
     /** Ctrl-C and systemd signal all processes of a node, which still needs its engines for the last requests. */
     private static final String LAUNCHER = "trap '' INT TERM HUP; ulimit -c 0; exec nice -n 10 \"$@\"";
@@ -39,14 +40,20 @@ final class EngineProcess implements AutoCloseable {
 
     EngineProcess(String library) throws IOException {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
-        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", LAUNCHER, "weir-waf", System.getProperty("java.home") + "/bin/java"));
+        List<String> command = new ArrayList<>(
+                List.of("/bin/sh", "-c", LAUNCHER, "weir-waf", System.getProperty("java.home") + "/bin/java"));
         command.addAll(List.of(OPTIONS.split(" ")));
-        command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", classPath(), EngineMain.class.getName(), library,
+        command.addAll(List.of(
+                "-Djava.io.tmpdir=" + temporary,
+                "-cp",
+                classPath(),
+                EngineMain.class.getName(),
+                library,
                 temporary.resolve("weir-waf-" + UUID.randomUUID()).toString()));
         // The library's own output can have the data of requests.
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-// The library looks for files in its working directory, which must have no secrets.
-builder.directory(new File(System.getProperty("java.home")));
+        // The library looks for files in its working directory, which must have no secrets.
+        builder.directory(new File(System.getProperty("java.home")));
         // Rules can read the environment, which has the node's secrets.
         builder.environment().keySet().retainAll(Set.of("PATH", "LD_LIBRARY_PATH", "LANG", "LC_ALL", "TZ"));
         process = builder.start();
@@ -55,7 +62,8 @@ builder.directory(new File(System.getProperty("java.home")));
 
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> new File(entry).getAbsolutePath()).collect(Collectors.joining(File.pathSeparator));
+                .map(entry -> new File(entry).getAbsolutePath())
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** @throws RulesException after which the process must be closed, because the library's parser keeps its state */
@@ -71,7 +79,9 @@ builder.directory(new File(System.getProperty("java.home")));
         if (!loaded.add(rules.id())) {
             return;
         }
-        List<RuleSet.Part> added = rules.parts().stream().filter(part -> !loaded.contains(part.id())).toList();
+        List<RuleSet.Part> added = rules.parts().stream()
+                .filter(part -> !loaded.contains(part.id()))
+                .toList();
         pipe.out.write(Pipe.LOAD);
         pipe.writeText(rules.id());
         pipe.writeTexts(rules.parts().stream().map(RuleSet.Part::id).toList());
@@ -79,7 +89,8 @@ builder.directory(new File(System.getProperty("java.home")));
         for (RuleSet.Part part : added) {
             loaded.add(part.id());
             pipe.writeText(part.id());
-            pipe.writeTexts(Stream.concat(Stream.of(part.text()), part.data().stream()).toList());
+            pipe.writeTexts(
+                    Stream.concat(Stream.of(part.text()), part.data().stream()).toList());
         }
         pipe.out.flush();
         int rejected = pipe.in.readInt();
@@ -115,9 +126,11 @@ builder.directory(new File(System.getProperty("java.home")));
         return pipe.readVerdict();
     }
 
-    boolean isAlive() { return process.isAlive(); }
+    boolean isAlive() {
+        return process.isAlive();
+    }
 
-CompletionStage<Process> onExit() {
+    CompletionStage<Process> onExit() {
         return process.onExit();
     }
 

@@ -80,11 +80,14 @@ final class EngineWorker {
     private EngineProcess start() throws IOException {
         EngineProcess started = new EngineProcess(library);
         process = started;
-        started.onExit().thenAcceptAsync(ended -> {
-            if (started.equals(process) && !busy) {
-                crashed("ended with status " + ended.exitValue());
-            }
-        }, pool);
+        started.onExit()
+                .thenAcceptAsync(
+                        ended -> {
+                            if (started.equals(process) && !busy) {
+                                crashed("ended with status " + ended.exitValue());
+                            }
+                        },
+                        pool);
         return started;
     }
 

@@ -40,7 +40,9 @@ final class FairQueue<T extends FairQueue.Item> {
 
     void add(T item) {
         Lane<T> lane = routes.computeIfAbsent(item.route(), route -> new Lane<>());
-        lane.clients.computeIfAbsent(item.client(), client -> new ArrayDeque<>()).add(item);
+        lane.clients
+                .computeIfAbsent(item.client(), client -> new ArrayDeque<>())
+                .add(item);
         account(lane, item, 1);
     }
 
@@ -52,7 +54,8 @@ final class FairQueue<T extends FairQueue.Item> {
     }
 
     /** The next item among those of the accepted clients; null if there is none. */
-    @Nullable T poll(Predicate<String> accepted) {
+    @Nullable
+    T poll(Predicate<String> accepted) {
         for (Lane<T> lane : routes.values()) {
             for (Deque<T> items : lane.clients.values()) {
                 if (accepted.test(items.element().client())) {
@@ -82,7 +85,11 @@ final class FairQueue<T extends FairQueue.Item> {
         while (count > maxCount || bytes > maxBytes) {
             boolean byCount = count > maxCount;
             Lane<T> lane = lastLargest(routes.values(), one -> byCount ? one.count : one.bytes);
-            Deque<T> items = lastLargest(lane.clients.values(), one -> byCount ? one.size() : one.stream().mapToLong(Item::size).sum());
+            Deque<T> items = lastLargest(
+                    lane.clients.values(),
+                    one -> byCount
+                            ? one.size()
+                            : one.stream().mapToLong(Item::size).sum());
             dropped.accept(removed(lane, items, items.removeLast()));
         }
     }

@@ -63,21 +63,25 @@ final class Firewall implements AutoCloseable {
         }
         metrics.counters("weir.waf.checks", "Checks of requests and responses", "outcome", () -> totals(outcomes));
         metrics.counters("weir.waf.matches", "Checks in which a rule matched", "rule", () -> totals(matches));
-        metrics.counter("weir.waf.engine.failures", "Engine processes that crashed or were killed", engineFailures::sum);
+        metrics.counter(
+                "weir.waf.engine.failures", "Engine processes that crashed or were killed", engineFailures::sum);
         metrics.gauge("weir.waf.engines", "Engine processes that have loaded the rules", () -> engines.ready);
         metrics.gauge("weir.waf.waiting", "Checks that wait for an engine", () -> engines.waiting);
     }
 
     private static Map<String, Long> totals(Map<String, LongAdder> counters) {
-        return counters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().sum()));
+        return counters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
+                .sum()));
     }
 
     void count(WafPolicy policy, Verdict verdict) {
         increment(outcomes, verdict.outcome(policy));
         verdict.matches().forEach(match -> increment(matches, String.valueOf(match.rule())));
         if (verdict.kind().isFailure()) {
-            ofChecks = new Trouble("the policy " + policy.name() + (policy.deniesUnchecked() ? " has rejected" : " has passed")
-                    + " requests that it could not check (" + verdict.outcome(policy) + ")", System.nanoTime());
+            ofChecks = new Trouble(
+                    "the policy " + policy.name() + (policy.deniesUnchecked() ? " has rejected" : " has passed")
+                            + " requests that it could not check (" + verdict.outcome(policy) + ")",
+                    System.nanoTime());
         }
     }
 
@@ -96,9 +100,14 @@ final class Firewall implements AutoCloseable {
 
     /** For {@code weir status}. */
     Optional<String> warning() {
-        return pool == null ? Optional.empty() : Stream.of(ofChecks, ofEngine).filter(Objects::nonNull)
-                .filter(trouble -> System.nanoTime() - trouble.nanos() < WARNING_NANOS)
-                .map(Trouble::text).reduce((first, second) -> first + ", and " + second).map(text -> "in the last 5 minutes, " + text);
+        return pool == null
+                ? Optional.empty()
+                : Stream.of(ofChecks, ofEngine)
+                        .filter(Objects::nonNull)
+                        .filter(trouble -> System.nanoTime() - trouble.nanos() < WARNING_NANOS)
+                        .map(Trouble::text)
+                        .reduce((first, second) -> first + ", and " + second)
+                        .map(text -> "in the last 5 minutes, " + text);
     }
 
     void revisionChanged() {

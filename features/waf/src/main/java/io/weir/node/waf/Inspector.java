@@ -1,5 +1,7 @@
 package io.weir.node.waf;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.weir.node.state.RuleMatches;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** Runs the phases of a transaction in libmodsecurity. Only an engine process uses it, on one thread. */
 final class Inspector implements LibModSecurity.LogCallback {
     /** The layout of {@code ModSecurityIntervention} with addresses of 64 bits. It begins with the status. */
     private static final int URL_OFFSET = 8;
+
     private static final int LOG_OFFSET = 16;
     private static final int INTERVENTION_BYTES = 32;
 
@@ -28,6 +30,7 @@ final class Inspector implements LibModSecurity.LogCallback {
 
     /** Of the first denial; 0 if there is none. */
     private int status;
+
     private String location = "";
 
     Inspector(LibModSecurity library, MatchLines lines) {
@@ -88,7 +91,11 @@ final class Inspector implements LibModSecurity.LogCallback {
         library.msc_process_uri(transaction, terminated(target), checked.method(), checked.version());
         for (Message.Header header : request.headers) {
             library.msc_add_n_request_header(
-                    transaction, terminated(header.name()), header.name().length(), terminated(header.value()), header.value().length());
+                    transaction,
+                    terminated(header.name()),
+                    header.name().length(),
+                    terminated(header.value()),
+                    header.value().length());
         }
         library.msc_process_request_headers(transaction);
         takeIntervention(transaction, false);
@@ -106,7 +113,11 @@ final class Inspector implements LibModSecurity.LogCallback {
         forget();
         for (Message.Header header : response.headers) {
             library.msc_add_n_response_header(
-                    transaction, terminated(header.name()), header.name().length(), terminated(header.value()), header.value().length());
+                    transaction,
+                    terminated(header.name()),
+                    header.name().length(),
+                    terminated(header.value()),
+                    header.value().length());
         }
         library.msc_process_response_headers(transaction, checked.status(), "HTTP " + checked.version());
         takeIntervention(transaction, false);

@@ -17,7 +17,8 @@ final class MatchLines {
 
     /** @param folder where the engine has read the rules. Its name is random, so that no client can imitate a rule's place and id */
     MatchLines(String folder) {
-        rule = Pattern.compile("\\[file \"" + Pattern.quote(folder) + "[^\"]*\"] \\[line \"[0-9]+\"] \\[id \"(-?[0-9]{1,10})\"]");
+        rule = Pattern.compile(
+                "\\[file \"" + Pattern.quote(folder) + "[^\"]*\"] \\[line \"[0-9]+\"] \\[id \"(-?[0-9]{1,10})\"]");
     }
 
     Optional<RuleMatches.Match> read(String line) {
@@ -29,7 +30,8 @@ final class MatchLines {
         String name = "";
         if (variable.find()) {
             // In a collection of names, the key is the data that matched.
-            name = variable.group(1) + (variable.group(2) != null || variable.group(3) == null ? "" : variable.group(3));
+            name = variable.group(1)
+                    + (variable.group(2) != null || variable.group(3) == null ? "" : variable.group(3));
         }
         return Optional.of(new RuleMatches.Match((int) Long.parseLong(id.group(1)), name));
     }

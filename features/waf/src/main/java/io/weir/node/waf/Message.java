@@ -35,11 +35,18 @@ final class Message {
 
     /** All values, joined by commas; empty if there is none. */
     static String value(List<Header> headers, String name) {
-        return headers.stream().filter(header -> header.is(name)).map(Header::value).collect(Collectors.joining(","));
+        return headers.stream()
+                .filter(header -> header.is(name))
+                .map(Header::value)
+                .collect(Collectors.joining(","));
     }
 
     long size() {
-        return body.length + headers.stream().mapToLong(header -> header.name().length() + header.value().length()).sum();
+        return body.length
+                + headers.stream()
+                        .mapToLong(header ->
+                                header.name().length() + header.value().length())
+                        .sum();
     }
 
     /**
@@ -48,13 +55,18 @@ final class Message {
      */
     Message decoded(int maxBytes) {
         String coding = value(headers, "Content-Encoding");
-        Optional<byte[]> plain = coding.isEmpty() || body.length == 0 ? Optional.of(body)
+        Optional<byte[]> plain = coding.isEmpty() || body.length == 0
+                ? Optional.of(body)
                 : ContentEncodingHeader.codings(coding, List.of(ContentCoding.values()))
                         .filter(codings -> codings.stream().allMatch(Codings::isAvailable))
                         .flatMap(codings -> codings.isEmpty() ? Optional.of(body) : decompress(codings, maxBytes));
         byte[] bytes = plain.orElse(body);
         return new Message(
-                plain.isEmpty() ? headers : headers.stream().filter(header -> !header.is("Content-Encoding")).toList(),
+                plain.isEmpty()
+                        ? headers
+                        : headers.stream()
+                                .filter(header -> !header.is("Content-Encoding"))
+                                .toList(),
                 bytes.length > maxBytes ? Arrays.copyOf(bytes, maxBytes) : bytes,
                 cut || bytes.length > maxBytes);
     }

@@ -1,5 +1,7 @@
 package io.weir.node.waf;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.weir.node.state.RuleMatches;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -10,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** The messages between a node and an engine process. Both run the same build. The node sends a command, and reads its reply. */
 final class Pipe {
@@ -88,7 +89,15 @@ final class Pipe {
     }
 
     Transaction readTransaction() throws IOException {
-        return new Transaction(readText(), readText(), in.readInt(), readText(), readTexts(), readText(), readMessage(), in.readInt(),
+        return new Transaction(
+                readText(),
+                readText(),
+                in.readInt(),
+                readText(),
+                readTexts(),
+                readText(),
+                readMessage(),
+                in.readInt(),
                 in.readBoolean() ? Optional.of(readMessage()) : Optional.empty());
     }
 

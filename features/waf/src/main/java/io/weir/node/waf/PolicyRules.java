@@ -11,13 +11,15 @@ import java.util.stream.Stream;
 final class PolicyRules {
     static final int MALFORMED_BODY = 2_100_000_001;
 
-    private static final String BODY_DEFAULTS = """
+    private static final String BODY_DEFAULTS =
+            """
             SecRequestBodyAccess On
             SecResponseBodyAccess On
             SecRequestBodyJsonDepthLimit 512
             """;
 
-    private static final String FIRST = """
+    private static final String FIRST =
+            """
             SecRuleEngine On
             SecRule REQUEST_HEADERS:Content-Type "@rx (?i)^[^;,]*[/+]xml\\b" "id:2100000011,phase:1,t:none,nolog,pass,ctl:requestBodyProcessor=XML"
             SecRule REQUEST_HEADERS:Content-Type "@rx (?i)^[^;,]*[/+]json\\s*(?:[;,]|$)" "id:2100000012,phase:1,t:none,nolog,pass,ctl:requestBodyProcessor=JSON"
@@ -25,18 +27,32 @@ final class PolicyRules {
             """;
 
     /** A body that the engine cannot read may still be read by the backend. These come last, so that they hide no other match. */
-    private static final String LAST = """
+    private static final String LAST =
+            """
             SecRule REQBODY_ERROR|MULTIPART_STRICT_ERROR "@gt 0" "id:2100000001,phase:2,t:none,log,deny,status:400,msg:'The body cannot be parsed'"
             SecRule REQUEST_HEADERS:Content-Encoding "@unconditionalMatch" "id:2100000002,phase:2,t:none,log,deny,status:415,msg:'The body cannot be decompressed'"
             SecRule &REQUEST_HEADERS:Content-Type "@gt 1" "id:2100000003,phase:2,t:none,log,deny,status:400,msg:'The body has several types'"
             """;
 
     /** Only types that the engine can parse: the rules would miss most attacks in any other. */
-    private static final WafPolicy.Tuning FOR_APIS = new WafPolicy.Tuning(Optional.empty(), Optional.empty(),
+    private static final WafPolicy.Tuning FOR_APIS = new WafPolicy.Tuning(
+            Optional.empty(),
+            Optional.empty(),
             List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"),
-            List.of("application/x-www-form-urlencoded", "multipart/form-data", "text/xml", "application/xml", "application/soap+xml",
-                    "application/json", "application/merge-patch+json", "application/json-patch+json", "application/vnd.api+json",
-                    "application/hal+json", "application/ld+json", "application/scim+json", "application/cloudevents+json",
+            List.of(
+                    "application/x-www-form-urlencoded",
+                    "multipart/form-data",
+                    "text/xml",
+                    "application/xml",
+                    "application/soap+xml",
+                    "application/json",
+                    "application/merge-patch+json",
+                    "application/json-patch+json",
+                    "application/vnd.api+json",
+                    "application/hal+json",
+                    "application/ld+json",
+                    "application/scim+json",
+                    "application/cloudevents+json",
                     "application/cloudevents-batch+json"));
 
     private PolicyRules() {}
@@ -44,14 +60,22 @@ final class PolicyRules {
     static RuleSet around(WafPolicy policy, List<RuleSet.Part> rules) {
         List<RuleSet.Part> all = new ArrayList<>(rules);
         // After the setup file, which the fields override, and before the rule set derives other variables.
-        int initialization = IntStream.range(0, rules.size()).filter(i -> rules.get(i).initializes()).findFirst().orElse(0);
+        int initialization = IntStream.range(0, rules.size())
+                .filter(i -> rules.get(i).initializes())
+                .findFirst()
+                .orElse(0);
         all.add(initialization, part("the policy's fields", variables(2_100_000_015, policy.tuning())));
         // Among parts, the engine keeps the first value of a setting. Within one it keeps the last, as authors expect.
-        String settings = rules.stream().flatMap(part -> part.settings().stream()).collect(Collectors.joining("\n", "", "\n"));
+        String settings =
+                rules.stream().flatMap(part -> part.settings().stream()).collect(Collectors.joining("\n", "", "\n"));
         String defaults = policy.rules().contains(WafPolicy.CORE_RULE_SET) ? variables(2_100_000_014, FOR_APIS) : "";
         all.add(0, part("the settings for bodies", BODY_DEFAULTS + settings + FIRST + defaults));
         all.add(part("the built-in rules", LAST));
-        all.add(part("exclude", policy.exclusions().stream().flatMap(one -> directives(one, rules)).collect(Collectors.joining("\n"))));
+        all.add(part(
+                "exclude",
+                policy.exclusions().stream()
+                        .flatMap(one -> directives(one, rules))
+                        .collect(Collectors.joining("\n"))));
         all.removeIf(part -> part.text().isBlank());
         return RuleSet.of(all);
     }
@@ -72,8 +96,11 @@ final class PolicyRules {
         if (!tuning.contentTypes().isEmpty()) {
             values.add("allowed_request_content_type=|" + String.join("| |", tuning.contentTypes()) + "|");
         }
-        return values.isEmpty() ? "" : values.stream().map(value -> ",setvar:'tx." + value + "'")
-                .collect(Collectors.joining("", "SecAction \"id:" + id + ",phase:1,nolog,pass", "\"\n"));
+        return values.isEmpty()
+                ? ""
+                : values.stream()
+                        .map(value -> ",setvar:'tx." + value + "'")
+                        .collect(Collectors.joining("", "SecAction \"id:" + id + ",phase:1,nolog,pass", "\"\n"));
     }
 
     private static Stream<String> directives(WafPolicy.Exclusion exclusion, List<RuleSet.Part> parts) {
@@ -83,10 +110,13 @@ final class PolicyRules {
                     exclusion.tags().stream().map(tag -> "SecRuleRemoveByTag \"" + tag + "\""));
         }
         boolean forAll = exclusion.rules().isEmpty() && exclusion.tags().isEmpty();
-        // The engine goes through all updates for each rule and request, so only the rules that read the variable get one.
+        // The engine goes through all updates for each rule and request, so only the rules that read the variable get
+        // one.
         return exclusion.targets().stream().flatMap(target -> Stream.concat(
-                        parts.stream().flatMap(part -> part.rules().stream())
-                                .filter(rule -> forAll || exclusion.rules().stream().anyMatch(ids -> ids.has(rule.id())))
+                        parts.stream()
+                                .flatMap(part -> part.rules().stream())
+                                .filter(rule ->
+                                        forAll || exclusion.rules().stream().anyMatch(ids -> ids.has(rule.id())))
                                 .filter(rule -> rule.variables().contains(target.split(":", 2)[0]))
                                 .map(rule -> "SecRuleUpdateTargetById " + rule.id()),
                         exclusion.tags().stream().map(tag -> "SecRuleUpdateTargetByTag \"" + tag + "\""))

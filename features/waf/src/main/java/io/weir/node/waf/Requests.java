@@ -22,20 +22,30 @@ final class Requests {
     /** @param cut whether {@code body} is only the start */
     static Transaction copy(CoreContext exchange, byte[] body, boolean cut) {
         RequestHead head = exchange.head();
-        String version = switch (exchange.protocol()) {
-            case "http/1.0" -> "1.0";
-            case "http/1.1" -> "1.1";
-            case "h3" -> "3.0";
-            default -> "2.0";
-        };
+        String version =
+                switch (exchange.protocol()) {
+                    case "http/1.0" -> "1.0";
+                    case "http/1.1" -> "1.1";
+                    case "h3" -> "3.0";
+                    default -> "2.0";
+                };
         List<Message.Header> headers = headers(exchange);
         // Rules take a body without a declared length for an anomaly, which it is only in HTTP/1.
-        if (!version.startsWith("1") && (body.length > 0 || head.method() == Method.POST)
+        if (!version.startsWith("1")
+                && (body.length > 0 || head.method() == Method.POST)
                 && Message.value(headers, "Content-Length").isEmpty()) {
             headers.add(new Message.Header("Content-Length", String.valueOf(body.length)));
         }
-        return new Transaction(exchange.requestId(), IpAddress.text(head.clientAddress()), exchange.isSecure() ? 443 : 80,
-                head.methodText(), targets(head), version, new Message(headers, body, cut), 0, Optional.empty());
+        return new Transaction(
+                exchange.requestId(),
+                IpAddress.text(head.clientAddress()),
+                exchange.isSecure() ? 443 : 80,
+                head.methodText(),
+                targets(head),
+                version,
+                new Message(headers, body, cut),
+                0,
+                Optional.empty());
     }
 
     private static List<Message.Header> headers(CoreContext exchange) {
@@ -49,7 +59,8 @@ final class Requests {
         for (int i = 0; i < head.headerCount(); i++) {
             Message.Header header = new Message.Header(
                     head.text(head.nameStart(i), head.nameEnd(i)), head.text(head.valueStart(i), head.valueEnd(i)));
-            boolean replaced = header.is("Host") ? !authority.isEmpty()
+            boolean replaced = header.is("Host")
+                    ? !authority.isEmpty()
                     : header.is("Content-Encoding") && !ContentEncoding.isCoded(exchange);
             if (!replaced) {
                 headers.add(header);
@@ -65,14 +76,21 @@ final class Requests {
     private static List<String> targets(RequestHead head) {
         String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
         String path = head.forwardedPath();
-        return Stream.of(path, head.sentPath(), ENCODED_QUESTION_MARK.matcher(path).replaceAll("_"))
-                .distinct().map(form -> (form + query).replace("#", "%23")).toList();
+        return Stream.of(
+                        path,
+                        head.sentPath(),
+                        ENCODED_QUESTION_MARK.matcher(path).replaceAll("_"))
+                .distinct()
+                .map(form -> (form + query).replace("#", "%23"))
+                .toList();
     }
 
     /** The consumer, or else the address. IPv6 counts by /64. */
     static String client(CoreContext exchange) {
         ConsumerPlan consumer = exchange.consumer();
         byte[] address = exchange.head().clientAddress();
-        return consumer == null ? HexFormat.of().formatHex(address, 0, Math.min(8, address.length)) : "consumer " + consumer.name();
+        return consumer == null
+                ? HexFormat.of().formatHex(address, 0, Math.min(8, address.length))
+                : "consumer " + consumer.name();
     }
 }

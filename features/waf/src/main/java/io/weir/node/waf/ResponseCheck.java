@@ -1,5 +1,7 @@
 package io.weir.node.waf;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RuleMatches;
@@ -19,12 +21,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** Holds back the head of an upstream response and the start of its body, until an engine has checked them. One attempt. */
 final class ResponseCheck implements ResponseTranslation {
     /** Text, but no streams of events or lines: a client waits for each item of those. */
-    private static final Pattern READ_TYPES = Pattern.compile("(?i)(text/(plain|html)|(?!application/grpc)[^;]*[/+](json|xml))\\s*(;.*)?");
+    private static final Pattern READ_TYPES =
+            Pattern.compile("(?i)(text/(plain|html)|(?!application/grpc)[^;]*[/+](json|xml))\\s*(;.*)?");
 
     private final WafFilter filter;
     private final CoreContext exchange;
@@ -32,7 +34,7 @@ final class ResponseCheck implements ResponseTranslation {
     private final List<Message.Header> headers = new ArrayList<>();
     private ByteArrayOutputStream held = new ByteArrayOutputStream(0);
     private int status;
- private boolean passed;
+    private boolean passed;
 
     private ResponseCheck(WafFilter filter, CoreContext exchange, Transaction request) {
         this.filter = filter;
@@ -57,9 +59,12 @@ final class ResponseCheck implements ResponseTranslation {
         status = head.status();
         HeaderTable table = head.headers();
         for (int i = 0; i < table.count(); i++) {
-            headers.add(new Message.Header(text(head, table.nameStart(i), table.nameEnd(i)), text(head, table.valueStart(i), table.valueEnd(i))));
+            headers.add(new Message.Header(
+                    text(head, table.nameStart(i), table.nameEnd(i)),
+                    text(head, table.valueStart(i), table.valueEnd(i))));
         }
-        if (filter.policy.maxResponseBody() == 0 || !READ_TYPES.matcher(Message.value(headers, "Content-Type")).matches()) {
+        if (filter.policy.maxResponseBody() == 0
+                || !READ_TYPES.matcher(Message.value(headers, "Content-Type")).matches()) {
             check(to, null);
         }
     }
@@ -94,29 +99,44 @@ final class ResponseCheck implements ResponseTranslation {
         byte[] body = held.toByteArray();
         held = new ByteArrayOutputStream(0);
         Executor resume = to.suspend();
-        filter.submit(exchange, request.withResponse(status, new Message(headers, body, trailers == null))).thenAcceptAsync(verdict -> {
-            report(verdict);
-            Problem problem = filter.rejection(verdict);
-            if (problem != null) {
-                replace(to, verdict, problem);
-                return;
-            }
-            passed = true;
-            to.head(status, headers.stream().map(header -> header.name() + ": " + header.value() + "\r\n")
-                    .collect(Collectors.joining()).getBytes(ISO_8859_1));
-            to.body(body);
-            if (trailers != null) {
-                to.end(trailers);
-            }
-        }, resume);
+        filter.submit(exchange, request.withResponse(status, new Message(headers, body, trailers == null)))
+                .thenAcceptAsync(
+                        verdict -> {
+                            report(verdict);
+                            Problem problem = filter.rejection(verdict);
+                            if (problem != null) {
+                                replace(to, verdict, problem);
+                                return;
+                            }
+                            passed = true;
+                            to.head(
+                                    status,
+                                    headers.stream()
+                                            .map(header -> header.name() + ": " + header.value() + "\r\n")
+                                            .collect(Collectors.joining())
+                                            .getBytes(ISO_8859_1));
+                            to.body(body);
+                            if (trailers != null) {
+                                to.end(trailers);
+                            }
+                        },
+                        resume);
     }
 
     private void report(Verdict verdict) {
-        RuleMatches before = Objects.requireNonNullElse(exchange.attached(RuleMatches.class), new RuleMatches(false, "passed", List.of()));
-        boolean notable = !before.attack() && (verdict.kind() == Verdict.Kind.DENIED || verdict.kind().isFailure());
-        filter.report(exchange, verdict, new RuleMatches(before.attack(),
-                notable ? "response-" + verdict.outcome(filter.policy) : before.outcome(),
-                Stream.concat(before.matches().stream(), verdict.matches().stream()).distinct().toList()));
+        RuleMatches before = Objects.requireNonNullElse(
+                exchange.attached(RuleMatches.class), new RuleMatches(false, "passed", List.of()));
+        boolean notable = !before.attack()
+                && (verdict.kind() == Verdict.Kind.DENIED || verdict.kind().isFailure());
+        filter.report(
+                exchange,
+                verdict,
+                new RuleMatches(
+                        before.attack(),
+                        notable ? "response-" + verdict.outcome(filter.policy) : before.outcome(),
+                        Stream.concat(before.matches().stream(), verdict.matches().stream())
+                                .distinct()
+                                .toList()));
     }
 
     private void replace(Response to, Verdict verdict, Problem problem) {
@@ -126,8 +146,9 @@ final class ResponseCheck implements ResponseTranslation {
         }
         boolean redirects = WafFilter.redirects(verdict);
         byte[] body = redirects ? Message.NO_BODY : ProblemText.json(problem, exchange.ids());
-        String lines = (redirects ? "Location: " + WafFilter.location(verdict) : "Content-Type: application/problem+json")
-                + "\r\nCache-Control: no-store\r\nContent-Length: " + body.length + "\r\n";
+        String lines =
+                (redirects ? "Location: " + WafFilter.location(verdict) : "Content-Type: application/problem+json")
+                        + "\r\nCache-Control: no-store\r\nContent-Length: " + body.length + "\r\n";
         to.head(redirects ? verdict.status() : problem.status(), lines.getBytes(ISO_8859_1));
         to.body(body);
         to.end();

@@ -1,5 +1,7 @@
 package io.weir.node.waf;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.weir.config.parse.SecLang;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
@@ -15,7 +17,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** Reads the rules of a configuration, with the files that they include or take lists from. Each file is read once. Blocks. */
 final class RuleFiles {
@@ -76,20 +77,25 @@ final class RuleFiles {
     }
 
     private List<RuleSet.Part> coreRuleSet() {
-        Installation found = INSTALLATIONS.stream().filter(one -> Files.isDirectory(Path.of(one.rules()))).findFirst()
-                .orElseThrow(() -> RulesException.missing("the Core Rule Set is not installed (expected the package modsecurity-crs on"
-                        + " Debian and Ubuntu, mod_security_crs on Fedora, or a release in /opt/coreruleset)"));
+        Installation found = INSTALLATIONS.stream()
+                .filter(one -> Files.isDirectory(Path.of(one.rules())))
+                .findFirst()
+                .orElseThrow(() -> RulesException.missing(
+                        "the Core Rule Set is not installed (expected the package modsecurity-crs on"
+                                + " Debian and Ubuntu, mod_security_crs on Fedora, or a release in /opt/coreruleset)"));
         return Stream.of(
                         include(Path.of(found.setup(), "crs-setup.conf"), false, 0),
                         include(Path.of(found.setup(), "*-BEFORE-CRS.conf"), true, 0),
                         include(Path.of(found.rules(), "*.conf"), false, 0),
                         include(Path.of(found.setup(), "*-AFTER-CRS.conf"), true, 0))
-                .flatMap(List::stream).toList();
+                .flatMap(List::stream)
+                .toList();
     }
 
     private List<RuleSet.Part> include(Path pattern, boolean optional, int depth) {
         if (depth > MAX_DEPTH) {
-            throw RulesException.invalid(pattern + " is included more than " + MAX_DEPTH + " levels deep (expected no cycle)");
+            throw RulesException.invalid(
+                    pattern + " is included more than " + MAX_DEPTH + " levels deep (expected no cycle)");
         }
         List<Path> found = matching(pattern);
         if (found.isEmpty() && !optional) {
@@ -117,7 +123,10 @@ final class RuleFiles {
         files.onRead().accept(folder); // its time changes when a file is added
         Pattern names = Pattern.compile("(?!\\.)" + Pattern.quote(name).replace("*", "\\E.*\\Q"));
         try (Stream<Path> all = Files.list(folder)) {
-            return all.filter(file -> names.matcher(String.valueOf(file.getFileName())).matches()).sorted().toList();
+            return all.filter(file ->
+                            names.matcher(String.valueOf(file.getFileName())).matches())
+                    .sorted()
+                    .toList();
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException e) {
@@ -131,8 +140,10 @@ final class RuleFiles {
         List<String> lines = text.lines().toList();
         List<SecLang.Directive> directives = SecLang.directives(text);
         // The engine's errors quote the input, and this may be a file with a secret.
-        if (!directives.isEmpty() && !directives.get(0).text().matches("(?is)(Sec(?!ret)[a-z]+|Include(Optional)?)(\\s.*)?")) {
-            throw RulesException.invalid(file + ", line " + directives.get(0).line() + ": is no directive (expected SecLang)");
+        if (!directives.isEmpty()
+                && !directives.get(0).text().matches("(?is)(Sec(?!ret)[a-z]+|Include(Optional)?)(\\s.*)?")) {
+            throw RulesException.invalid(
+                    file + ", line " + directives.get(0).line() + ": is no directive (expected SecLang)");
         }
         List<RuleSet.Part> parts = new ArrayList<>();
         int from = 0;
@@ -155,7 +166,9 @@ final class RuleFiles {
         boolean continued = false;
         for (String line : lines) {
             if (continued || !line.stripLeading().startsWith("#")) {
-                text.append(REFERENCE.matcher(line).replaceAll(found -> Matcher.quoteReplacement(relocate(file, found, data))));
+                text.append(REFERENCE
+                        .matcher(line)
+                        .replaceAll(found -> Matcher.quoteReplacement(relocate(file, found, data))));
                 continued = line.endsWith("\\");
             }
             text.append('\n');

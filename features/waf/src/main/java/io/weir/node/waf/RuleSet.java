@@ -39,10 +39,18 @@ record RuleSet(String id, List<Part> parts) {
      * @param settings the directives of the text that set a single value for bodies
      * @param initializes whether the Core Rule Set reads its variables here
      */
-    record Part(String id, String name, String text, List<String> data, List<Rule> rules, List<String> settings, boolean initializes) {
+    record Part(
+            String id,
+            String name,
+            String text,
+            List<String> data,
+            List<Rule> rules,
+            List<String> settings,
+            boolean initializes) {
         private static final Pattern ID = Pattern.compile("[\"\\s,]id:'?([0-9]{1,10})");
         private static final Pattern MESSAGE = Pattern.compile("[\"\\s,]msg:'([^']*)'");
-        private static final Pattern SETTING = Pattern.compile("(?i)Sec(Request|Response)Body[a-z]*(Access|Limit|LimitAction)");
+        private static final Pattern SETTING =
+                Pattern.compile("(?i)Sec(Request|Response)Body[a-z]*(Access|Limit|LimitAction)");
 
         static Part of(String name, String text, List<String> data) {
             List<Rule> rules = new ArrayList<>();
@@ -51,14 +59,18 @@ record RuleSet(String id, List<Part> parts) {
                 Matcher id = ID.matcher(directive.text());
                 if (directive.name().equalsIgnoreCase("SecRule") && id.find()) {
                     Matcher message = MESSAGE.matcher(directive.text());
-                    rules.add(new Rule((int) Long.parseLong(id.group(1)), message.find() ? message.group(1) : "",
+                    rules.add(new Rule(
+                            (int) Long.parseLong(id.group(1)),
+                            message.find() ? message.group(1) : "",
                             directive.text().split("\\s+", 3)[1].toUpperCase(Locale.ROOT)));
                 } else if (SETTING.matcher(directive.name()).matches()) {
                     settings.add(directive.text());
                 }
             }
-            String digest = Sha256.hex(Sha256.hex(text) + data.stream().map(Sha256::hex).toList());
-            return new Part(digest, name, text, data, rules, settings, text.contains("SecComponentSignature \"OWASP_CRS"));
+            String digest =
+                    Sha256.hex(Sha256.hex(text) + data.stream().map(Sha256::hex).toList());
+            return new Part(
+                    digest, name, text, data, rules, settings, text.contains("SecComponentSignature \"OWASP_CRS"));
         }
     }
 }

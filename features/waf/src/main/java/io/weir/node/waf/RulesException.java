@@ -1,6 +1,5 @@
 package io.weir.node.waf;
 
-
 /** Rules cannot be loaded. */
 final class RulesException extends RuntimeException {
     private static final long serialVersionUID = 1L;

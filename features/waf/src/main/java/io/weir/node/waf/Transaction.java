@@ -10,18 +10,36 @@ import java.util.Optional;
  * @param version such as {@code 1.1}
  * @param status of the response, if there is one
  */
-record Transaction(String id, String client, int port, String method, List<String> targets, String version, Message request, int status,
+record Transaction(
+        String id,
+        String client,
+        int port,
+        String method,
+        List<String> targets,
+        String version,
+        Message request,
+        int status,
         Optional<Message> response) {
     Transaction withResponse(int newStatus, Message message) {
         return new Transaction(id, client, port, method, targets, version, request, newStatus, Optional.of(message));
     }
 
     Transaction decoded(WafPolicy policy) {
-        return new Transaction(id, client, port, method, targets, version, request.decoded(policy.maxBody()), status,
+        return new Transaction(
+                id,
+                client,
+                port,
+                method,
+                targets,
+                version,
+                request.decoded(policy.maxBody()),
+                status,
                 response.map(message -> message.decoded(policy.maxResponseBody())));
     }
 
     long size() {
-        return targets.stream().mapToLong(String::length).sum() + request.size() + response.map(Message::size).orElse(0L);
+        return targets.stream().mapToLong(String::length).sum()
+                + request.size()
+                + response.map(Message::size).orElse(0L);
     }
 }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads a request, has an engine check it, and acts on the verdict. */
 final class WafFilter implements Filter {
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
-    private static final Problem UNAVAILABLE = Problem.of(503, "waf-unavailable", "The firewall could not check the request");
+    private static final Problem UNAVAILABLE =
+            Problem.of(503, "waf-unavailable", "The firewall could not check the request");
     private static final Problem TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");
     private static final Problem GRPC = Problem.of(415, "unsupported-media-type", "The firewall does not allow gRPC");
     private static final Pattern UNSAFE_IN_URL = Pattern.compile("[^!-~]");
@@ -54,14 +55,19 @@ final class WafFilter implements Filter {
         if (policy.maxBody() == 0 || exchange.isWebSocket() || exchange.body().length() == 0) {
             return check(exchange, Message.NO_BODY, false);
         }
-        String type = Objects.requireNonNullElse(exchange.head().header(CONTENT_TYPE), "").toLowerCase(Locale.ROOT);
-        if ((type.equals("application/grpc") || type.startsWith("application/grpc+")) && !exchange.protocol().startsWith("http/1")) {
-            // A stream may never end. Any client can claim this type, so its body passes unread only if the policy names it.
+        String type = Objects.requireNonNullElse(exchange.head().header(CONTENT_TYPE), "")
+                .toLowerCase(Locale.ROOT);
+        if ((type.equals("application/grpc") || type.startsWith("application/grpc+"))
+                && !exchange.protocol().startsWith("http/1")) {
+            // A stream may never end. Any client can claim this type, so its body passes unread only if the policy
+            // names it.
             return !policy.blocks() || policy.tuning().contentTypes().contains(type)
-                    ? check(exchange, Message.NO_BODY, false) : exchange.deny(GRPC);
+                    ? check(exchange, Message.NO_BODY, false)
+                    : exchange.deny(GRPC);
         }
         if (!policy.deniesOversize()) {
-            return exchange.readStart(policy.maxBody(), start -> check(exchange, start, start.length > policy.maxBody()));
+            return exchange.readStart(
+                    policy.maxBody(), start -> check(exchange, start, start.length > policy.maxBody()));
         }
         Outcome collected = exchange.body().collect(policy.maxBody(), () -> exchange.resume(checkWhole(exchange)));
         return collected == Outcome.CONTINUE ? checkWhole(exchange) : collected;
@@ -83,13 +89,23 @@ final class WafFilter implements Filter {
     CompletionStage<Verdict> submit(CoreContext exchange, Transaction transaction) {
         CompletableFuture<Verdict> result = new CompletableFuture<>();
         exchange.onEnd(() -> result.cancel(false));
-        pool.submit(new Check(policy, rules, transaction, exchange.route().name(), Requests.client(exchange), transaction.size(),
-                System.nanoTime(), result));
+        pool.submit(new Check(
+                policy,
+                rules,
+                transaction,
+                exchange.route().name(),
+                Requests.client(exchange),
+                transaction.size(),
+                System.nanoTime(),
+                result));
         return result;
     }
 
     private Outcome conclude(CoreContext exchange, Verdict verdict) {
-        report(exchange, verdict, new RuleMatches(verdict.kind() == Verdict.Kind.DENIED, verdict.outcome(policy), verdict.matches()));
+        report(
+                exchange,
+                verdict,
+                new RuleMatches(verdict.kind() == Verdict.Kind.DENIED, verdict.outcome(policy), verdict.matches()));
         Problem problem = rejection(verdict);
         if (problem == null) {
             return Outcome.CONTINUE;
@@ -112,19 +128,26 @@ final class WafFilter implements Filter {
         if (run == null) {
             firewall.count(policy, verdict);
         } else {
-            run.note(Stream.concat(Stream.of(matches.outcome()), matches.matches().stream().map(this::describe))
+            run.note(Stream.concat(
+                            Stream.of(matches.outcome()),
+                            matches.matches().stream().map(this::describe))
                     .collect(Collectors.joining("; ")));
         }
     }
 
     private String describe(RuleMatches.Match match) {
         return "rule " + match.rule() + (match.variable().isEmpty() ? "" : " in " + match.variable())
-                + rules.rules().filter(rule -> rule.id() == match.rule() && !rule.message().isEmpty()).findFirst()
-                        .map(rule -> ": " + rule.message().replaceAll("\\s*(\\([^(]*)?%\\{.*", "")).orElse("");
+                + rules.rules()
+                        .filter(rule ->
+                                rule.id() == match.rule() && !rule.message().isEmpty())
+                        .findFirst()
+                        .map(rule -> ": " + rule.message().replaceAll("\\s*(\\([^(]*)?%\\{.*", ""))
+                        .orElse("");
     }
 
     /** Null if the message passes. */
-    @Nullable Problem rejection(Verdict verdict) {
+    @Nullable
+    Problem rejection(Verdict verdict) {
         int status = verdict.status() >= 400 && verdict.status() <= 599 ? verdict.status() : 403;
         return switch (verdict.kind()) {
             case PASSED, PARTIAL -> null;
@@ -140,7 +163,10 @@ final class WafFilter implements Filter {
 
     /** A macro can put any bytes of the request into it. */
     static String location(Verdict verdict) {
-        return UNSAFE_IN_URL.matcher(verdict.location())
-                .replaceAll(found -> "%" + HexFormat.of().withUpperCase().toHexDigits((byte) found.group().charAt(0)));
+        return UNSAFE_IN_URL
+                .matcher(verdict.location())
+                .replaceAll(found -> "%"
+                        + HexFormat.of().withUpperCase().toHexDigits((byte)
+                                found.group().charAt(0)));
     }
 }

@@ -3,8 +3,11 @@ package io.weir.node.waf;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigChecker;
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.feature.NodeContext;
+import io.weir.node.feature.NodeModule;
 import io.weir.node.state.Snapshot;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Stage;
@@ -12,13 +15,10 @@ import io.weir.policy.api.StagingException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import io.weir.config.parse.PolicyKind;
-import io.weir.config.parse.PolicyKind.Rule;
-import io.weir.node.feature.NodeModule;
-import java.util.List;
 
 /** Registers the policy {@code waf}. */
 public final class WafModule implements NodeModule {
@@ -42,7 +42,8 @@ public final class WafModule implements NodeModule {
         NodeScope scope = NodeScope.of(node.system());
         Supplier<Snapshot> live = node.lasting().snapshot();
         Firewall firewall = scope.keep(Firewall.class, () -> {
-            Firewall created = new Firewall(EngineProcess.LIBRARY, () -> live.get().document().policies());
+            Firewall created = new Firewall(
+                    EngineProcess.LIBRARY, () -> live.get().document().policies());
             scope.onClose(created::close);
             return created;
         });
@@ -67,7 +68,9 @@ public final class WafModule implements NodeModule {
             }
         });
         filters.perPolicy(Stage.FIREWALL, WafPolicy.class, filter::apply);
-        filters.perPolicy(Stage.FIREWALL_RESPONSE, WafPolicy.class,
+        filters.perPolicy(
+                Stage.FIREWALL_RESPONSE,
+                WafPolicy.class,
                 policy -> policy.responses() ? new ResponseCheck.WafResponseFilter(filter.apply(policy)) : NO_FILTER);
     }
 

@@ -56,9 +56,22 @@ record WafPolicy(
     }
 
     WafPolicy withOneWorker() {
- return new WafPolicy(name, rules, blocks, tuning, exclusions, maxBody, partial, responses, maxResponseBody, timeout, failsOpen, new Capacity(1, capacity.queue, capacity.queueBytes)); }
+        return new WafPolicy(
+                name,
+                rules,
+                blocks,
+                tuning,
+                exclusions,
+                maxBody,
+                partial,
+                responses,
+                maxResponseBody,
+                timeout,
+                failsOpen,
+                new Capacity(1, capacity.queue, capacity.queueBytes));
+    }
 
-boolean deniesOversize() {
+    boolean deniesOversize() {
         return blocks && !partial && maxBody > 0;
     }
 

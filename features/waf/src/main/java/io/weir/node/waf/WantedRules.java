@@ -19,6 +19,9 @@ final class WantedRules {
     /** When each policy that is not known to be live is dropped. */
     private final Map<WafPolicy, Long> leases = new HashMap<>();
 
+    /** When to retry each set that a new engine has rejected, for example because a script is gone. It must not stop the others. */
+    private final Map<String, Long> broken = new HashMap<>();
+
     private long version = 1;
 
     /** Rises with each change. */
@@ -31,36 +34,51 @@ final class WantedRules {
     }
 
     boolean hasLoaded(RuleSet rules) {
-        return sets.values().stream().anyMatch(set -> set.id().equals(rules.id()));
+        return !isBroken(rules)
+                && sets.values().stream().anyMatch(set -> set.id().equals(rules.id()));
+    }
+
+    void markBroken(RuleSet rules, long now) {
+        broken.put(rules.id(), now + LEASE_NANOS);
+    }
+
+    boolean isBroken(RuleSet rules) {
+        return broken.containsKey(rules.id());
     }
 
     void add(WafPolicy policy, RuleSet rules, long now) {
         RuleSet before = sets.put(policy, rules);
         leases.put(policy, now + LEASE_NANOS);
-        if (before == null || !before.id().equals(rules.id())) {
+        if (broken.remove(rules.id()) != null || before == null || !before.id().equals(rules.id())) {
             version++;
         }
     }
 
     void retain(Set<? extends Policy> live, long now) {
+        if (broken.values().removeIf(retry -> now - retry >= 0)) {
+            version++;
+        }
         leases.entrySet().removeIf(lease -> live.contains(lease.getKey()) || now - lease.getValue() >= 0);
         if (sets.keySet().removeIf(policy -> !live.contains(policy) && !leases.containsKey(policy))) {
             version++;
         }
     }
 
-    boolean hasLeases() {
-        return !leases.isEmpty();
+    boolean needsSweep() {
+        return !leases.isEmpty() || !broken.isEmpty();
     }
 
     List<RuleSet> sets() {
-        return List.copyOf(sets.values());
+        return sets.values().stream().filter(set -> !isBroken(set)).toList();
     }
 
     WafPolicy.Capacity capacity(int cores) {
-        WafPolicy.Capacity highest = sets.keySet().stream().map(WafPolicy::capacity).reduce(WafPolicy.Capacity.NONE, WafPolicy.Capacity::max);
+        WafPolicy.Capacity highest = sets.keySet().stream()
+                .map(WafPolicy::capacity)
+                .reduce(WafPolicy.Capacity.NONE, WafPolicy.Capacity::max);
         // With two, one remains while a request stalls the other.
-        return sets.isEmpty() || highest.workers() > 0 ? highest
+        return sets.isEmpty() || highest.workers() > 0
+                ? highest
                 : highest.max(new WafPolicy.Capacity(Math.max(2, Math.min(8, cores / 2)), 0, 0));
     }
 }

@@ -1,5 +1,8 @@
 package io.weir.node.waf;
 
+import static io.weir.node.waf.WafGateway.head;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
@@ -13,23 +16,26 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static io.weir.node.waf.WafGateway.head;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Engines that stall, die or reject their rules. A script in a rule stalls them. */
 @Tag("wire")
 final class EngineFailuresTest {
     private final Path folder;
     private final String rules;
-    private final List<ProcessHandle> others = ProcessHandle.current().children().toList();
+    private final List<ProcessHandle> others =
+            ProcessHandle.current().children().toList();
 
     EngineFailuresTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
         rules = "rules: [\"file:" + folder.resolve("main.conf") + "\"]";
-        Files.writeString(folder.resolve("stall.lua"), "function main() io.open('%s/stalled', 'w'):close() while true do end end".formatted(folder));
+        Files.writeString(
+                folder.resolve("stall.lua"),
+                "function main() io.open('%s/stalled', 'w'):close() while true do end end".formatted(folder));
         Files.writeString(folder.resolve("words"), "evil\n");
         Files.writeString(folder.resolve("main.conf"), "# the rules\nInclude more-*.conf\n");
-        Files.writeString(folder.resolve("more-1.conf"), """
+        Files.writeString(
+                folder.resolve("more-1.conf"),
+                """
                 SecAuditEngine On
                 SecAuditLog /dev/stdout
                 SecRule ARGS:stall "@rx ." "id:1,phase:1,pass,exec:stall.lua"
@@ -39,8 +45,11 @@ final class EngineFailuresTest {
     }
 
     private List<ProcessHandle> engines() {
-        return ProcessHandle.current().children().filter(child -> !others.contains(child))
-                .filter(child -> child.info().commandLine().orElse("").contains("SuppressFatalErrorMessage")).toList();
+        return ProcessHandle.current()
+                .children()
+                .filter(child -> !others.contains(child))
+                .filter(child -> child.info().commandLine().orElse("").contains("SuppressFatalErrorMessage"))
+                .toList();
     }
 
     private void stall(WireClient client) {
@@ -51,7 +60,9 @@ final class EngineFailuresTest {
     @Test
     void aKilledEngineFailsOneRequestAndReturnsWithTheLastGoodRules() throws IOException {
         String fields = rules + ", workers: 1, max-queue: 1, timeout: 1m";
-        try (WafGateway waf = new WafGateway("strict %1$s\nlax %1$s, on-failure: allow\ndetect %1$s, mode: detect, paranoia: 2".formatted(fields));
+        try (WafGateway waf = new WafGateway(
+                        "strict %1$s\nlax %1$s, on-failure: allow\ndetect %1$s, mode: detect, paranoia: 2"
+                                .formatted(fields));
                 WireClient running = waf.gateway.client();
                 WireClient waiting = waf.gateway.client()) {
             stall(running);
@@ -74,40 +85,60 @@ final class EngineFailuresTest {
             }
 
             waf.gateway.change(waf.document(""));
-            Await.until(() -> "the engine ends with its last policy", () -> engines().isEmpty());
+            Await.until(() -> "the engine ends with its last policy", () -> engines()
+                    .isEmpty());
         }
     }
 
     @Test
-    void anOverdueEngineIsKilled() {
-        try (WafGateway waf = new WafGateway("strict %1$s, workers: 1, timeout: 500ms\npatient %1$s, timeout: 1m".formatted(rules));
+    void anOverdueEngineIsKilledAndRulesThatNoLongerLoadStopNoOthers() throws IOException {
+        try (WafGateway waf = new WafGateway(
+                        "strict %1$s, workers: 1, timeout: 500ms\npatient timeout: 1m\nscripted %1$s, timeout: 1m"
+                                .formatted(rules));
                 WireClient client = waf.gateway.client()) {
             assertThat(waf.get("/patient").status()).isEqualTo(200);
+            Files.delete(folder.resolve("stall.lua"));
             stall(client);
             assertThat(client.answer().status()).isEqualTo(503);
             assertThat(waf.matches().outcome()).isEqualTo("timeout");
-            assertThat(waf.get("/patient?q=evil").status()).isEqualTo(403);
+            assertThat(waf.get("/patient?q=/etc/passwd").status()).isEqualTo(403);
+            assertThat(waf.get("/scripted").status()).isEqualTo(503);
         }
     }
 
     @Test
     void aBrokenRuleIsNamedByFileAndLine() throws IOException {
-        Files.writeString(folder.resolve("main.conf"), "Include more-1.conf\n\nSecRule ARGS \"@rx a\" \"id:9,nonsense\"\n");
-        assertThat(check(EngineProcess.LIBRARY).mistakes()).singleElement().asString()
+        Files.writeString(
+                folder.resolve("main.conf"), "Include more-1.conf\n\nSecRule ARGS \"@rx a\" \"id:9,nonsense\"\n");
+        assertThat(check(EngineProcess.LIBRARY).mistakes())
+                .singleElement()
+                .asString()
                 .startsWith("policy w: " + folder.resolve("main.conf") + ", line 3: ");
         Files.writeString(folder.resolve("main.conf"), "hunter2");
-        assertThat(check(EngineProcess.LIBRARY).mistakes()).singleElement().asString().contains("line 1").doesNotContain("hunter2");
+        assertThat(check(EngineProcess.LIBRARY).mistakes())
+                .singleElement()
+                .asString()
+                .contains("line 1")
+                .doesNotContain("hunter2");
         Files.writeString(folder.resolve("main.conf"), "Include main.conf");
-        assertThat(check(EngineProcess.LIBRARY).mistakes()).singleElement().asString().contains("cycle");
+        assertThat(check(EngineProcess.LIBRARY).mistakes())
+                .singleElement()
+                .asString()
+                .contains("cycle");
     }
 
     @Test
     void aMissingLibraryIsNamedWithItsPackage() {
-        assertThat(check("libabsent.so.3").warnings()).singleElement().asString().contains("libmodsecurity3");
+        assertThat(check("libabsent.so.3").warnings())
+                .singleElement()
+                .asString()
+                .contains("libmodsecurity3");
     }
 
     private ConfigChecker.Findings check(String library) {
-        GatewayConfig config = ConfigReader.read("weir: 1\npolicies: [{ name: w, waf: { " + rules + " } }]", "test.yaml").orThrow();
+        GatewayConfig config = ConfigReader.read(
+                        "weir: 1\npolicies: [{ name: w, waf: { " + rules + " } }]", "test.yaml")
+                .orThrow();
         return WafModule.check(WafModule.policies(config), new ConfigFiles(folder), library);
     }
 }

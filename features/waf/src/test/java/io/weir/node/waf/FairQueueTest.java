@@ -1,12 +1,13 @@
 package io.weir.node.waf;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class FairQueueTest {
     private final FairQueue<Entry> queue = new FairQueue<>();
@@ -15,12 +16,20 @@ final class FairQueueTest {
     private record Entry(String route, String client, long size) implements FairQueue.Item {}
 
     FairQueueTest() {
-        List.of(new Entry("a", "x", 1), new Entry("a", "x", 2), new Entry("a", "x", 3), new Entry("a", "y", 4), new Entry("b", "z", 50))
+        List.of(
+                        new Entry("a", "x", 1),
+                        new Entry("a", "x", 2),
+                        new Entry("a", "x", 3),
+                        new Entry("a", "y", 4),
+                        new Entry("b", "z", 50))
                 .forEach(queue::add);
     }
 
     private List<Long> drain(Predicate<String> clients) {
-        return Stream.generate(() -> Optional.ofNullable(queue.poll(clients))).takeWhile(Optional::isPresent).map(entry -> entry.orElseThrow().size()).toList();
+        return Stream.generate(() -> Optional.ofNullable(queue.poll(clients)))
+                .takeWhile(Optional::isPresent)
+                .map(entry -> entry.orElseThrow().size())
+                .toList();
     }
 
     @Test

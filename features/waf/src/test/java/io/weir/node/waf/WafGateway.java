@@ -21,8 +21,9 @@ final class WafGateway implements AutoCloseable {
         String said = request.field("X-Say").orElse("ok");
         boolean coded = request.field("Accept-Encoding").isPresent();
         String body = coded ? Gzip.of(said) : said;
-        return "HTTP/1.1 200 OK\r\nContent-Type: " + request.field("X-Type").orElse("text/plain") + (coded ? "\r\nContent-Encoding: gzip" : "")
-                + "\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk(body) + chunk("");
+        return "HTTP/1.1 200 OK\r\nContent-Type: " + request.field("X-Type").orElse("text/plain")
+                + (coded ? "\r\nContent-Encoding: gzip" : "") + "\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk(body)
+                + chunk("");
     });
 
     final Firewall firewall;

@@ -1,5 +1,9 @@
 package io.weir.node.waf;
 
+import static io.weir.node.waf.WafGateway.chunk;
+import static io.weir.node.waf.WafGateway.head;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.weir.node.state.RuleMatches;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.Gzip;
@@ -15,9 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import static io.weir.node.waf.WafGateway.chunk;
-import static io.weir.node.waf.WafGateway.head;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Requests through libmodsecurity and the installed Core Rule Set. */
 @Tag("wire")
@@ -29,7 +30,8 @@ final class WafOnTheWireTest {
     private static final String GZIP = JSON + "\r\nContent-Encoding: gzip";
     private static final String ATTACK = "{\"q\":\"" + INJECTION + "\"}";
 
-    private final WafGateway waf = new WafGateway("""
+    private final WafGateway waf = new WafGateway(
+            """
             block workers: 1, max-body: 1KiB
             detect mode: detect, max-body: 1KiB
             partial oversize: partial, max-body: 1KiB
@@ -56,7 +58,10 @@ final class WafOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
             GET /block?q=shoes | 200
             DELETE /block/1 | 200
             PROPFIND /block | 403
@@ -85,7 +90,8 @@ final class WafOnTheWireTest {
 
     @Test
     void bothModesReportRulesAndVariables() {
-        List<RuleMatches.Match> expected = List.of(new RuleMatches.Match(942100, "ARGS:q"), new RuleMatches.Match(949110, ""));
+        List<RuleMatches.Match> expected =
+                List.of(new RuleMatches.Match(942100, "ARGS:q"), new RuleMatches.Match(949110, ""));
         assertThat(waf.get("/block?q=" + ENCODED).problem()).isEqualTo("waf-denied");
         assertThat(waf.matches().matches()).containsAll(expected);
         assertThat(waf.get("/detect?q=" + ENCODED).status()).isEqualTo(200);
@@ -114,7 +120,8 @@ final class WafOnTheWireTest {
                 Arguments.of("application/merge-patch+json; charset=utf-8", "{\"a\":[{\"q\":\"VALUE\"}]}"),
                 Arguments.of("application/soap+xml", "<a>VALUE</a>"),
                 Arguments.of("application/x-www-form-urlencoded", "q=VALUE"),
-                Arguments.of("multipart/form-data; boundary=b",
+                Arguments.of(
+                        "multipart/form-data; boundary=b",
                         "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"a.png\"\r\n\r\n\0\377\r\n"
                                 + "--b\r\nContent-Disposition: form-data; name=\"q\"\r\n\r\nVALUE\r\n--b--\r\n"));
     }
@@ -124,15 +131,19 @@ final class WafOnTheWireTest {
     void bodiesAreParsed(String type, String body) {
         assertThat(post("/block", type, body).status()).isEqualTo(200);
         assertThat(waf.forwardedBody()).isEqualTo(body);
-        assertThat(post("/block", type, body.replace("VALUE", INJECTION)).status()).isEqualTo(403);
-        assertThat(post("/unread", type, body.replace("VALUE", INJECTION)).status()).isEqualTo(200);
+        assertThat(post("/block", type, body.replace("VALUE", INJECTION)).status())
+                .isEqualTo(403);
+        assertThat(post("/unread", type, body.replace("VALUE", INJECTION)).status())
+                .isEqualTo(200);
     }
 
     @Test
     void unreadableBodiesAreDenied() {
         assertThat(post("/block", JSON, "{\"q\":").status()).isEqualTo(400);
-        assertThat(post("/own", "text/plain\r\nContent-Encoding: gzip", "plain").status()).isEqualTo(415);
-        assertThat(post("/own", JSON + "\r\nContent-Type: text/plain", "{}").status()).isEqualTo(400);
+        assertThat(post("/own", "text/plain\r\nContent-Encoding: gzip", "plain").status())
+                .isEqualTo(415);
+        assertThat(post("/own", JSON + "\r\nContent-Type: text/plain", "{}").status())
+                .isEqualTo(400);
         assertThat(post("/detect", GZIP, "{").status()).isEqualTo(200);
     }
 
@@ -145,22 +156,27 @@ final class WafOnTheWireTest {
             assertThat(post(path, GZIP, Gzip.of(ATTACK)).status()).isEqualTo(403);
             assertThat(waf.matches().targets()).contains("ARGS:json.q");
         }
-        assertThat(post("/block", GZIP, Gzip.of(" ".repeat(500_000) + ATTACK)).status()).isEqualTo(413);
+        assertThat(post("/block", GZIP, Gzip.of(" ".repeat(500_000) + ATTACK)).status())
+                .isEqualTo(413);
     }
 
     @Test
     void aLargeBodyIsDeniedOrCheckedInPart() {
         String large = "{\"q\":\"VALUE\",\"more\":\"" + "a".repeat(300_000) + "\"}";
         assertThat(post("/block", JSON, large.substring(0, 1025)).status()).isEqualTo(413);
-        assertThat(post("/partial", JSON, large.replace("VALUE", INJECTION).substring(0, 2000)).status()).isEqualTo(403);
+        assertThat(post("/partial", JSON, large.replace("VALUE", INJECTION).substring(0, 2000))
+                        .status())
+                .isEqualTo(403);
         for (String path : List.of("/partial", "/detect")) {
             assertThat(post(path, JSON, large).status()).isEqualTo(200);
             assertThat(waf.forwardedBody().equals(large)).isTrue();
             assertThat(waf.matches()).isEqualTo(new RuleMatches(false, "partial", List.of()));
             try (WireClient client = waf.gateway.client()) {
-                client.send(head("POST " + path, "Content-Type: " + JSON, "Transfer-Encoding: chunked", "Expect: 100-continue"));
+                client.send(head(
+                        "POST " + path, "Content-Type: " + JSON, "Transfer-Encoding: chunked", "Expect: 100-continue"));
                 assertThat(client.head().status()).isEqualTo(100);
-                assertThat(client.send(chunk(large) + chunk("")).answer().status()).isEqualTo(200);
+                assertThat(client.send(chunk(large) + chunk("")).answer().status())
+                        .isEqualTo(200);
                 assertThat(waf.forwardedBody().equals(large)).isTrue();
             }
         }
@@ -169,15 +185,23 @@ final class WafOnTheWireTest {
     @Test
     void chunksAndRepeatedHeadersHideNothing() {
         String chunks = chunk(ATTACK.substring(0, 10)) + chunk(ATTACK.substring(10)) + chunk("");
-        assertThat(waf.send(head("POST /block", "Content-Type: " + JSON, "Transfer-Encoding: chunked") + chunks).status()).isEqualTo(403);
-        assertThat(waf.get("/block", "Cookie: a=\377", "Cookie: b=" + INJECTION).status()).isEqualTo(403);
+        assertThat(waf.send(head("POST /block", "Content-Type: " + JSON, "Transfer-Encoding: chunked") + chunks)
+                        .status())
+                .isEqualTo(403);
+        assertThat(waf.get("/block", "Cookie: a=\377", "Cookie: b=" + INJECTION).status())
+                .isEqualTo(403);
     }
 
     @Test
     void otherProtocolsMatchNoRule() {
         waf.send(head("GET /block").replace("1.1", "1.0"));
         assertThat(waf.matches().matches()).isEmpty();
-        String[] upgrade = {"Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=="};
+        String[] upgrade = {
+            "Connection: Upgrade",
+            "Upgrade: websocket",
+            "Sec-WebSocket-Version: 13",
+            "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=="
+        };
         waf.get("/block", upgrade);
         assertThat(waf.matches().matches()).isEmpty();
         assertThat(waf.get("/block?q=" + ENCODED, upgrade).status()).isEqualTo(403);
@@ -195,8 +219,10 @@ final class WafOnTheWireTest {
     void aGrpcStreamIsJudgedBeforeItsFirstMessage() {
         try (FrameClient client = FrameClient.plain(waf.gateway.address("public"))) {
             int unnamed = client.request("POST", "/block/Call", false, "content-type", "application/grpc");
-            assertThat(client.head(unnamed).head().field("grpc-message").orElseThrow()).contains("firewall");
-            int attack = client.request("POST", "/grpc/Call", false, "content-type", "application/grpc", "cookie", "a=" + INJECTION);
+            assertThat(client.head(unnamed).head().field("grpc-message").orElseThrow())
+                    .contains("firewall");
+            int attack = client.request(
+                    "POST", "/grpc/Call", false, "content-type", "application/grpc", "cookie", "a=" + INJECTION);
             assertThat(client.head(attack).head().field("grpc-status")).contains("7");
             assertThat(waf.matches().rules()).startsWith("942100,949110");
         }
@@ -204,7 +230,8 @@ final class WafOnTheWireTest {
 
     @Test
     void responsesAreCheckedOnlyOnRequest() {
-        String leak = "X-Say: You have an error in your SQL syntax; check the manual that corresponds to your MySQL server version";
+        String leak =
+                "X-Say: You have an error in your SQL syntax; check the manual that corresponds to your MySQL server version";
         assertThat(waf.get("/block", leak).status()).isEqualTo(200);
         assertThat(waf.get("/leaks").body()).isEqualTo("ok");
         assertThat(waf.get("/leaks", "X-Type: image/png").body()).isEqualTo("ok");

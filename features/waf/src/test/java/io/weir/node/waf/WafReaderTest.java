@@ -1,5 +1,7 @@
 package io.weir.node.waf;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
@@ -7,11 +9,14 @@ import io.weir.config.parse.SecLang;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class WafReaderTest {
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
             rules: [] | is empty
             rules: [core-ruleset] | not a directive
             rules: ['Include other.conf'] | not a directive
@@ -28,12 +33,15 @@ final class WafReaderTest {
             methods: ["GET',exec:a"] | a method
             """)
     void rejects(String fields, String message) {
-        ParseResult result = ConfigReader.read("weir: 1\npolicies: [{ name: w, waf: { " + fields + " } }]", "test.yaml");
+        ParseResult result =
+                ConfigReader.read("weir: 1\npolicies: [{ name: w, waf: { " + fields + " } }]", "test.yaml");
         assertThat(String.join("\n", ConfigChecker.lines(result, "test.yaml"))).contains(message);
     }
 
     @Test
     void commentsAndPlainWordsMayBeInline() {
-        assertThat(SecLang.notInline("# Include /etc/a\nSecRule ARGS \"@rx exec\" \\\n \"id:1,deny,msg:'must not include code'\"")).isEmpty();
+        assertThat(SecLang.notInline(
+                        "# Include /etc/a\nSecRule ARGS \"@rx exec\" \\\n \"id:1,deny,msg:'must not include code'\""))
+                .isEmpty();
     }
 }

@@ -150,16 +150,21 @@ final class BufferedRequestBody implements RequestBody {
     }
 
     /** See {@code CoreContext.readStart}. What has been read is forwarded before the rest. */
-Filter.Outcome collectStart(int length, Function<byte[], Filter.Outcome> then) {
- Supplier<Filter.Outcome> next = () -> { byte[] whole = bytes(); return then.apply(whole == null ? collector.start() : whole); };
- Runnable later = () -> exchange.resume(next.get());
- boolean streams = translations.isEmpty();
- Filter.Outcome outcome = streams ? collectAsItIs(Long.MAX_VALUE, later) : collect(maxUntranslated, later);
- if (streams) { collector.stopsAfter = length; }
- return outcome == Filter.Outcome.CONTINUE ? next.get() : outcome;
-}
+    Filter.Outcome collectStart(int length, Function<byte[], Filter.Outcome> then) {
+        Supplier<Filter.Outcome> next = () -> {
+            byte[] whole = bytes();
+            return then.apply(whole == null ? collector.start() : whole);
+        };
+        Runnable later = () -> exchange.resume(next.get());
+        boolean streams = translations.isEmpty();
+        Filter.Outcome outcome = streams ? collectAsItIs(Long.MAX_VALUE, later) : collect(maxUntranslated, later);
+        if (streams) {
+            collector.stopsAfter = length;
+        }
+        return outcome == Filter.Outcome.CONTINUE ? next.get() : outcome;
+    }
 
-private Filter.Outcome collectAsItIs(long maxBytes, Runnable then) {
+    private Filter.Outcome collectAsItIs(long maxBytes, Runnable then) {
         byte[] known = bytes();
         if (known == null && exchange.bodyReader().ended()) {
             collector.nothing();
@@ -357,8 +362,8 @@ private Filter.Outcome collectAsItIs(long maxBytes, Runnable then) {
 
         boolean stopsAtMessage;
 
-/** Reading pauses when there are more bytes than this. */
-int stopsAfter;
+        /** Reading pauses when there are more bytes than this. */
+        int stopsAfter;
 
         private int maxBytes;
         private long taken;
@@ -397,7 +402,8 @@ int stopsAfter;
         void begin(int max, Runnable newThen) {
             maxBytes = max;
             then = newThen;
-            stopsAtMessage = false; stopsAfter = Integer.MAX_VALUE;
+            stopsAtMessage = false;
+            stopsAfter = Integer.MAX_VALUE;
         }
 
         /** The request has no body. */
@@ -424,7 +430,8 @@ int stopsAfter;
             if (reader.isMalformed()) {
                 return Progress.MALFORMED;
             }
-            boolean padded = all.readableBytes() + (long) length > 3L * Math.min(maxBytes, Math.max(stopsAfter, reader.data())) + FRAMING;
+            boolean padded = all.readableBytes() + (long) length
+                    > 3L * Math.min(maxBytes, Math.max(stopsAfter, reader.data())) + FRAMING;
             // Further messages may have come with the first.
             if (!stopsAtMessage && (reader.data() > maxBytes || padded)) {
                 return Progress.TOO_LARGE;
@@ -445,7 +452,9 @@ int stopsAfter;
             }
             return reader.ended()
                     ? Progress.WHOLE
-                    : reader.data() > stopsAfter || stopsAtMessage && hasMessage(maxBytes) ? Progress.MESSAGE : Progress.MORE;
+                    : reader.data() > stopsAfter || stopsAtMessage && hasMessage(maxBytes)
+                            ? Progress.MESSAGE
+                            : Progress.MORE;
         }
 
         /** Of the first message with its prefix, as far as it is known. */
@@ -459,9 +468,11 @@ int stopsAfter;
             return wire != null && messageLength() <= Math.min(max, wire.readableBytes());
         }
 
-        byte[] start() { return ByteBufUtil.getBytes(Objects.requireNonNull(data == null ? wire : data)); }
+        byte[] start() {
+            return ByteBufUtil.getBytes(Objects.requireNonNull(data == null ? wire : data));
+        }
 
-byte[] firstMessage() {
+        byte[] firstMessage() {
             ByteBuf all = Objects.requireNonNull(wire);
             return ByteBufUtil.getBytes(all, all.readerIndex(), (int) messageLength());
         }

@@ -535,8 +535,10 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
                 : CoreContext.super.readFirstMessage(maxBytes, then);
     }
 
-@Override
-public Filter.Outcome readStart(int bytes, Function<byte[], Filter.Outcome> then) { return exchange.held.collectStart(bytes, then); }
+    @Override
+    public Filter.Outcome readStart(int bytes, Function<byte[], Filter.Outcome> then) {
+        return exchange.held.collectStart(bytes, then);
+    }
 
     @Override
     public void setSessionCookie(String headerValue) {
