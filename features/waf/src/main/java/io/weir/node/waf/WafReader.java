@@ -61,7 +61,7 @@ final class WafReader {
                         .valueOr(
                                 "timeout",
                                 ValueType.duration(Duration.ofMillis(10), Duration.ofMinutes(1)),
-                                Duration.ofSeconds(5)),
+                                Duration.ofSeconds(10)),
                 fields.about(
                                 "If the queue is full, the time is over or the engine crashes, `deny` returns 503, and `allow` passes the"
                                         + " request unchecked.")

@@ -115,6 +115,7 @@ final class WafOnTheWireTest {
     }
 
     Stream<Arguments> bodies() {
+String binary = "\0\377";
         return Stream.of(
                 Arguments.of(JSON, "{\"q\":\"VALUE\"}"),
                 Arguments.of("application/merge-patch+json; charset=utf-8", "{\"a\":[{\"q\":\"VALUE\"}]}"),
@@ -122,8 +123,7 @@ final class WafOnTheWireTest {
                 Arguments.of("application/x-www-form-urlencoded", "q=VALUE"),
                 Arguments.of(
                         "multipart/form-data; boundary=b",
-                        "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"a.png\"\r\n\r\n\0\377\r\n"
-                                + "--b\r\nContent-Disposition: form-data; name=\"q\"\r\n\r\nVALUE\r\n--b--\r\n"));
+                        "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"a.png\"\r\n\r\n" + binary + "\r\n--b\r\nContent-Disposition: form-data; name=\"q\"\r\n\r\nVALUE\r\n--b--\r\n"));
     }
 
     @ParameterizedTest
