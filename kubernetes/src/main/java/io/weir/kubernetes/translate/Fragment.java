@@ -74,7 +74,9 @@ final class Fragment {
             }
         }
         // The databases of countries are in the part main, so only the cluster can miss them.
-List<ParseResult.Mistake> mistakes = ConfigReader.read(text(), "part.json").mistakes().stream().filter(mistake -> !mistake.expected().contains("defaults.geo")).toList();
+        List<ParseResult.Mistake> mistakes = ConfigReader.read(text(), "part.json").mistakes().stream()
+                .filter(mistake -> !mistake.expected().contains("defaults.geo"))
+                .toList();
         if (!mistakes.isEmpty()) {
             throw Problem.unsupported(mistakes.stream()
                     .limit(3)

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
@@ -29,6 +30,7 @@ public final class EngineMain {
     /** The library moves these out of a part when it merges that into a set, so such a part is parsed for each set. */
     private static final Pattern NOT_SHAREABLE = Pattern.compile("(?i)SecRuleUpdate");
 
+    private static final int NICENESS = 5;
     private static final int F_SETFD = 2;
     private static final int FD_CLOEXEC = 1;
 
@@ -43,6 +45,9 @@ public final class EngineMain {
     /** Parts and sets. */
     private final Map<String, Long> compiled = new HashMap<>();
 
+    /** Only this thread has a low priority, so that a busy node can still start an engine and load rules. */
+    private final Executor checks = Executors.newSingleThreadExecutor();
+
     private interface Step {
         void run() throws IOException;
     }
@@ -52,6 +57,7 @@ public final class EngineMain {
         this.pipe = pipe;
         this.folder = folder;
         inspector = new Inspector(library, new MatchLines(folder.toString()));
+        checks.execute(() -> library.nice(NICENESS)); // on Linux, it applies to the calling thread
     }
 
     /** @param arguments the name of the library, and a random path for a temporary folder */
@@ -107,8 +113,10 @@ public final class EngineMain {
         if (command == Pipe.CHECK) {
             boolean allPhases = pipe.in.readBoolean();
             Transaction transaction = pipe.readTransaction();
-            return () -> pipe.writeVerdict(
-                    inspector.check(Objects.requireNonNull(compiled.get(set)), allPhases, transaction));
+            return () -> pipe.writeVerdict(CompletableFuture.supplyAsync(
+                            () -> inspector.check(Objects.requireNonNull(compiled.get(set)), allPhases, transaction),
+                            checks)
+                    .join());
         }
         List<String> parts = pipe.readTexts();
         Map<String, List<String>> added = new HashMap<>();

@@ -2,6 +2,7 @@ package io.weir.node.waf;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,9 +28,12 @@ final class EngineProcess implements AutoCloseable {
                     + " -XX:-CreateCoredumpOnCrash -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED";
 
     /** Ctrl-C and systemd signal all processes of a node, which still needs its engines for the last requests. */
-    private static final String LAUNCHER = "trap '' INT TERM HUP; ulimit -c 0; exec nice -n 10 \"$@\"";
+    private static final String LAUNCHER = "trap '' INT TERM HUP; ulimit -c 0; exec \"$@\"";
 
     private static final Pattern PLACE = Pattern.compile("(?s).*?Line: ([0-9]+)\\. Column: [0-9]+\\. (.*)");
+
+    private static final long MAX_GROWTH_KIB = 256 << 10;
+    private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*([0-9]+)");
 
     private final Process process;
     private final Pipe pipe;
@@ -37,6 +42,11 @@ final class EngineProcess implements AutoCloseable {
     private final Set<String> loaded = new HashSet<>();
 
     private boolean greeted;
+
+    /** The resident memory with the first rules; 0 before. */
+    private long firstKib;
+
+    private long measuredNanos = System.nanoTime();
 
     EngineProcess(String library) throws IOException {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
@@ -104,6 +114,7 @@ final class EngineProcess implements AutoCloseable {
 
     /** Frees all other rules. */
     void retain(Collection<RuleSet> sets) throws IOException {
+        firstKib = firstKib == 0 ? residentKib() : firstKib;
         Set<String> kept = new HashSet<>();
         for (RuleSet set : sets) {
             kept.add(set.id());
@@ -124,6 +135,26 @@ final class EngineProcess implements AutoCloseable {
         pipe.writeTransaction(transaction);
         pipe.out.flush();
         return pipe.readVerdict();
+    }
+
+    /** Nothing else limits the library's memory, which rules can fill with collections. It is measured at most once a second. */
+    boolean hasOutgrown() {
+        long now = System.nanoTime();
+        if (firstKib == 0 || now - measuredNanos < TimeUnit.SECONDS.toNanos(1)) {
+            return false;
+        }
+        measuredNanos = now;
+        return residentKib() - firstKib > MAX_GROWTH_KIB;
+    }
+
+    /** 0 if it is unknown. */
+    private long residentKib() {
+        try {
+            Matcher resident = RESIDENT.matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status")));
+            return resident.find() ? Long.parseLong(resident.group(1)) : 0;
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     boolean isAlive() {

@@ -67,9 +67,13 @@ final class EngineWorker {
         thread.execute(() -> {
             try {
                 T result = call.on(engine);
+                boolean outgrown = engine.hasOutgrown();
                 pool.execute(() -> {
-                    release();
                     done.accept(result);
+                    release();
+                    if (outgrown) {
+                        discard();
+                    }
                 });
             } catch (IOException | RuntimeException | LinkageError e) {
                 pool.execute(() -> failed.accept(abandon(e)));

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 
@@ -98,14 +99,14 @@ final class Inspector implements LibModSecurity.LogCallback {
                     header.value().length());
         }
         library.msc_process_request_headers(transaction);
-        takeIntervention(transaction, false);
+        takeIntervention(transaction, Set.of());
         if (status == 0 || allPhases) {
             if (request.body.length > 0) {
                 library.msc_append_request_body(transaction, request.body, request.body.length);
-                takeIntervention(transaction, false);
+                takeIntervention(transaction, Set.of());
             }
             library.msc_process_request_body(transaction);
-            takeIntervention(transaction, request.cut || request.body.length == 0);
+            takeIntervention(transaction, PolicyRules.waived(request));
         }
     }
 
@@ -120,13 +121,13 @@ final class Inspector implements LibModSecurity.LogCallback {
                     header.value().length());
         }
         library.msc_process_response_headers(transaction, checked.status(), "HTTP " + checked.version());
-        takeIntervention(transaction, false);
+        takeIntervention(transaction, Set.of());
         if (status == 0 || allPhases) {
             if (response.body.length > 0) {
                 library.msc_append_response_body(transaction, response.body, response.body.length);
             }
             library.msc_process_response_body(transaction);
-            takeIntervention(transaction, false);
+            takeIntervention(transaction, Set.of());
         }
     }
 
@@ -134,16 +135,16 @@ final class Inspector implements LibModSecurity.LogCallback {
         return (text + '\0').getBytes(ISO_8859_1);
     }
 
-    /** @param incomplete whether the engine has not got the whole body, so that it is expected to be malformed */
-    private void takeIntervention(long transaction, boolean incomplete) {
+    /** @param waived the rules whose denial does not count */
+    private void takeIntervention(long transaction, Set<Integer> waived) {
         intervention.setMemory(0, INTERVENTION_BYTES, (byte) 0);
         if (library.msc_intervention(transaction, intervention) == 0) {
             return;
         }
         String url = takeText(URL_OFFSET);
         Optional<RuleMatches.Match> match = lines.read(takeText(LOG_OFFSET));
-        if (incomplete && match.isPresent() && match.get().rule() == PolicyRules.MALFORMED_BODY) {
-            matches.remove(PolicyRules.MALFORMED_BODY);
+        if (match.isPresent() && waived.contains(match.get().rule())) {
+            matches.remove(match.get().rule());
             return;
         }
         match.ifPresent(this::add);

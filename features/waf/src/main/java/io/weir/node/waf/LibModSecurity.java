@@ -62,5 +62,7 @@ public interface LibModSecurity {
 
     int dup2(int from, int to);
 
+    int nice(int increment);
+
     int fcntl(int descriptor, int command, int argument);
 }

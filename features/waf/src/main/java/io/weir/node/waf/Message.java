@@ -54,8 +54,11 @@ final class Message {
      * denies the request. Not for event loops.
      */
     Message decoded(int maxBytes) {
+        if (body.length == 0) {
+            return this;
+        }
         String coding = value(headers, "Content-Encoding");
-        Optional<byte[]> plain = coding.isEmpty() || body.length == 0
+        Optional<byte[]> plain = coding.isEmpty()
                 ? Optional.of(body)
                 : ContentEncodingHeader.codings(coding, List.of(ContentCoding.values()))
                         .filter(codings -> codings.stream().allMatch(Codings::isAvailable))

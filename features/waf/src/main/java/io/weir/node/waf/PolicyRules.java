@@ -3,13 +3,15 @@ package io.weir.node.waf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Turns the fields of a policy into directives, and puts them around its rules. Their ids are far from all published ranges. */
 final class PolicyRules {
-    static final int MALFORMED_BODY = 2_100_000_001;
+    private static final int MALFORMED_BODY = 2_100_000_001;
+    private static final int CODED_BODY = 2_100_000_002;
 
     private static final String BODY_DEFAULTS =
             """
@@ -29,9 +31,9 @@ final class PolicyRules {
     /** A body that the engine cannot read may still be read by the backend. These come last, so that they hide no other match. */
     private static final String LAST =
             """
-            SecRule REQBODY_ERROR|MULTIPART_STRICT_ERROR "@gt 0" "id:2100000001,phase:2,t:none,log,deny,status:400,msg:'The body cannot be parsed'"
-            SecRule REQUEST_HEADERS:Content-Encoding "@unconditionalMatch" "id:2100000002,phase:2,t:none,log,deny,status:415,msg:'The body cannot be decompressed'"
             SecRule &REQUEST_HEADERS:Content-Type "@gt 1" "id:2100000003,phase:2,t:none,log,deny,status:400,msg:'The body has several types'"
+            SecRule REQUEST_HEADERS:Content-Encoding "@unconditionalMatch" "id:2100000002,phase:2,t:none,log,deny,status:415,msg:'The body cannot be decompressed'"
+            SecRule REQBODY_ERROR|MULTIPART_STRICT_ERROR "@gt 0" "id:2100000001,phase:2,t:none,log,deny,status:400,msg:'The body cannot be parsed'"
             """;
 
     /** Only types that the engine can parse: the rules would miss most attacks in any other. */
@@ -56,6 +58,14 @@ final class PolicyRules {
                     "application/cloudevents-batch+json"));
 
     private PolicyRules() {}
+
+    /** The built-in rules whose match means nothing for this request, because the engine has got no body or only its start. */
+    static Set<Integer> waived(Message request) {
+        if (request.body.length == 0) {
+            return Set.of(MALFORMED_BODY, CODED_BODY);
+        }
+        return request.cut ? Set.of(MALFORMED_BODY) : Set.of();
+    }
 
     static RuleSet around(WafPolicy policy, List<RuleSet.Part> rules) {
         List<RuleSet.Part> all = new ArrayList<>(rules);

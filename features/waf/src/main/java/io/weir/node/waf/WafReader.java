@@ -105,13 +105,9 @@ final class WafReader {
                                 "The anomaly score at which the Core Rule Set denies a request. A critical match adds 5.",
                                 "that of the rules, usually 5")
                         .value("threshold", ValueType.integer(1, 1_000_000)),
-                fields.about(
-                                "The methods that the Core Rule Set allows.",
-                                "[those of an API](reference/policies/waf.md#defaults-for-apis)")
+                fields.about("The methods that the Core Rule Set allows.", "those of a REST API")
                         .words("methods", METHOD),
-                fields.about(
-                                "The types of request bodies that the Core Rule Set allows.",
-                                "[forms, JSON and XML](reference/policies/waf.md#defaults-for-apis)")
+                fields.about("The types of request bodies that the Core Rule Set allows.", "forms, JSON and XML")
                         .words("content-types", TYPE));
         for (String field : List.of("methods", "content-types")) {
             if (fields.isEmptyList(field)) {

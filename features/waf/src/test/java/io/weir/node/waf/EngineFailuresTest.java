@@ -93,16 +93,29 @@ final class EngineFailuresTest {
     @Test
     void anOverdueEngineIsKilledAndRulesThatNoLongerLoadStopNoOthers() throws IOException {
         try (WafGateway waf = new WafGateway(
-                        "strict %1$s, workers: 1, timeout: 500ms\npatient timeout: 1m\nscripted %1$s, timeout: 1m"
+                        "strict %1$s, workers: 1, timeout: 1s\npatient timeout: 1m\nscripted %1$s, timeout: 1m"
                                 .formatted(rules));
                 WireClient client = waf.gateway.client()) {
             assertThat(waf.get("/patient").status()).isEqualTo(200);
             Files.delete(folder.resolve("stall.lua"));
-            stall(client);
+            client.send(head("GET /strict?stall=1"));
             assertThat(client.answer().status()).isEqualTo(503);
             assertThat(waf.matches().outcome()).isEqualTo("timeout");
             assertThat(waf.get("/patient?q=/etc/passwd").status()).isEqualTo(403);
             assertThat(waf.get("/scripted").status()).isEqualTo(503);
+        }
+    }
+
+    @Test
+    void anEngineThatKeepsGrowingIsReplacedWithoutAFailure() throws IOException {
+        Files.writeString(
+                folder.resolve("stall.lua"),
+                "function main() for i = 1, 300 do m.setvar('GLOBAL.v' .. i, string.rep('a', 1 << 20)) end end");
+        try (WafGateway waf = new WafGateway("strict workers: 1, " + rules)) {
+            ProcessHandle first = engines().get(0);
+            assertThat(waf.get("/strict?stall=1").status()).isEqualTo(200);
+            Await.until(() -> "the engine is replaced", () -> waf.get("/strict").status() == 200 && !first.isAlive());
+            assertThat(waf.firewall.warning()).isEmpty();
         }
     }
 

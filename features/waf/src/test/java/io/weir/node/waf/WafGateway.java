@@ -46,7 +46,8 @@ final class WafGateway implements AutoCloseable {
         StringBuilder policies = new StringBuilder("policies:\n  - { name: inflate, decompress: {} }\n");
         StringBuilder routes = new StringBuilder("routes:\n  - { name: open, match: { path: /open }, to: backend }\n");
         lines.lines().map(line -> line.split(" ", 2)).forEach(line -> {
-            policies.append("  - { name: %s, waf: { %s } }\n".formatted(line[0], line[1]));
+            policies.append("  - { name: %s, waf: { %s } }\n"
+                    .formatted(line[0], line[1] + (line[1].contains("timeout") ? "" : ", timeout: 1m")));
             routes.append("  - { name: %1$s, match: { path: \"/%1$s/**\" }, policies: [%1$s%2$s], to: backend }\n"
                     .formatted(line[0], line[0].equals("inflated") ? ", inflate" : ""));
         });

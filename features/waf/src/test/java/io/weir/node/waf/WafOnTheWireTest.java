@@ -115,7 +115,7 @@ final class WafOnTheWireTest {
     }
 
     Stream<Arguments> bodies() {
-String binary = "\0\377";
+        String binary = "\0\377";
         return Stream.of(
                 Arguments.of(JSON, "{\"q\":\"VALUE\"}"),
                 Arguments.of("application/merge-patch+json; charset=utf-8", "{\"a\":[{\"q\":\"VALUE\"}]}"),
@@ -123,7 +123,8 @@ String binary = "\0\377";
                 Arguments.of("application/x-www-form-urlencoded", "q=VALUE"),
                 Arguments.of(
                         "multipart/form-data; boundary=b",
-                        "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"a.png\"\r\n\r\n" + binary + "\r\n--b\r\nContent-Disposition: form-data; name=\"q\"\r\n\r\nVALUE\r\n--b--\r\n"));
+                        "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"a.png\"\r\n\r\n" + binary
+                                + "\r\n--b\r\nContent-Disposition: form-data; name=\"q\"\r\n\r\nVALUE\r\n--b--\r\n"));
     }
 
     @ParameterizedTest
@@ -139,6 +140,9 @@ String binary = "\0\377";
 
     @Test
     void unreadableBodiesAreDenied() {
+        assertThat(waf.get("/own", "Content-Encoding: gzip").status()).isEqualTo(200);
+        waf.get("/detect", "Content-Encoding: gzip");
+        assertThat(waf.matches().rules()).contains("920450");
         assertThat(post("/block", JSON, "{\"q\":").status()).isEqualTo(400);
         assertThat(post("/own", "text/plain\r\nContent-Encoding: gzip", "plain").status())
                 .isEqualTo(415);
