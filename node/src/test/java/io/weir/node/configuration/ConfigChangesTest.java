@@ -306,6 +306,7 @@ class ConfigChangesTest {
         expect(201, "PUT /policies/asks?part=shop", asks);
         expect(200, "PUT /policies/asks", asks.replace("one", "two"), token);
         expect(403, "PUT /policies/asks", asks.replace("a.test", "b.test"), token);
+        expect(403, "PUT /policies/listed", "address: {deny: ['https://a.test/list']}", token);
         expect(403, "PUT /listeners/l", "address: '127.0.0.1:1'", token);
         expect(403, "PUT /routes/disk", "{match: {path: /disk/**}, files: {root: /}}", token);
         expect(201, "PUT /certificates/client", "uploaded: true");

@@ -14,6 +14,7 @@ import io.weir.node.testkit.WireClient;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,6 +102,18 @@ final class GeoOnTheWireTest {
             assertThatThrownBy(() -> gateway.change(document.replace("country:SE", "asn:1")))
                     .hasMessageContaining("expected also an ASN database");
         }
+    }
+
+    @Test
+    void theFirstUseOfACountryIsNoChangeOfTheDefaults() {
+        List<GatewayConfig.Defaults> defaults = Stream.of("10.0.0.1", "country:SE")
+                .map(entry -> ConfigReader.read(document("address: { deny: [" + entry + "] }", BOTH), "weir.yaml")
+                        .document()
+                        .orElseThrow()
+                        .defaults()
+                        .asWritten())
+                .toList();
+        assertThat(defaults.get(1)).isEqualTo(defaults.get(0));
     }
 
     private static String mistakes(String document) {

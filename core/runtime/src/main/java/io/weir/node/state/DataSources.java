@@ -3,6 +3,7 @@ package io.weir.node.state;
 import io.weir.config.model.GatewayConfig;
 import io.weir.protocol.hash.Sha256;
 import java.io.File;
+import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,12 +11,17 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** The {@link DataSource}s of a node. Policies and revisions that name the same one share it. Thread-safe. */
 public final class DataSources {
+    /** A dry run, a replay and the change itself follow each other. Within this time they load their sources once. */
+    public static final Duration STAGED_FOR = Duration.ofMinutes(1);
+
     private final Path folder;
     private final boolean replays;
 
@@ -38,10 +44,11 @@ public final class DataSources {
         this.replays = replays;
     }
 
-    /** Shares the live sources, and keeps further ones apart from those of revisions. */
-    public DataSources forReplays() {
+    /** Shares the live and the staged sources, and keeps further ones apart from those of revisions. */
+    public synchronized DataSources forReplays() {
         DataSources other = new DataSources(folder, true);
         other.live = live;
+        other.known.putAll(known);
         return other;
     }
 
@@ -91,6 +98,8 @@ public final class DataSources {
                     replays
                             ? DataSource.Purpose.REPLAY
                             : isDecided ? DataSource.Purpose.DECIDED : DataSource.Purpose.CHANGE);
+            CompletableFuture.delayedExecutor(STAGED_FOR.toSeconds(), TimeUnit.SECONDS)
+                    .execute(() -> Reference.reachabilityFence(source));
             return source;
         }
 

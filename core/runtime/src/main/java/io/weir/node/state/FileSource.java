@@ -65,7 +65,9 @@ public final class FileSource {
         pollsToRetry = POLLS_PER_RETRY;
         try {
             Runnable activate = loader.load(path, replaces);
-            if (!stamp.equals(FileStamp.of(path))) {
+            FileStamp after = FileStamp.of(path);
+            // A rename does not disturb the file that is open.
+            if (!stamp.equals(after) && stamp.identity().equals(after.identity())) {
                 throw new StagingException(status.name() + ": has changed while it was read");
             }
             activate.run();

@@ -1,6 +1,7 @@
 package io.weir.node.protection;
 
 import io.weir.config.parse.ServerUrls;
+import io.weir.node.state.DataSources;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.decide.AddressSet;
 import io.weir.node.support.PrivateFiles;
@@ -74,7 +75,9 @@ final class DownloadedList implements AddressList {
 
     @Override
     public synchronized void open(Purpose purpose) {
-        if (purpose == Purpose.REPLAY || (purpose == Purpose.DECIDED && readCopy())) {
+        // Some publishers reject a second download that follows at once.
+        boolean recent = status.date().plus(DataSources.STAGED_FOR).isAfter(Instant.now());
+        if (recent || purpose == Purpose.REPLAY || (purpose == Purpose.DECIDED && readCopy())) {
             return;
         }
         attempted = Instant.now();

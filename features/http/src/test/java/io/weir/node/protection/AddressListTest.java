@@ -123,6 +123,7 @@ final class AddressListTest {
     @Test
     void followsRedirectsAndRefreshesConditionallyWhenDue() {
         DownloadedList list = download("/old", DataSource.Purpose.CHANGE);
+        list.open(DataSource.Purpose.CHANGE);
         list.poll(Instant.now(), HOUR);
         assertThat(server.requests()).hasSize(2);
         response = "HTTP/1.1 304 Not Modified\r\n\r\n";
