@@ -139,6 +139,7 @@ public final class ParsedRequest implements RequestHead {
     /** @param databases null if there are none */
     public void locateWith(ClientLocation.@Nullable Locator databases) {
         locator = databases;
+        location = null;
     }
 
     /** For a repetition of {@code first}, whose response is stored under the location that it had. */

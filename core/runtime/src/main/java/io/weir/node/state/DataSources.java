@@ -87,6 +87,7 @@ public final class DataSources {
             return type.cast(source);
         }
 
+        @SuppressWarnings("ReachabilityFenceUsage") // the delayed task only holds the source
         private DataSource opened(String id, Function<Path, ? extends DataSource> create) {
             Used current = live.get(id);
             if (current != null) {

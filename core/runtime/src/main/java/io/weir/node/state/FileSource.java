@@ -56,7 +56,8 @@ public final class FileSource {
         }
     }
 
-    private void load(boolean replaces) {
+    /** As {@link Loader#load}, unless the file is the same as before. */
+    public synchronized void load(boolean replaces) {
         FileStamp stamp = FileStamp.of(path);
         if (stamp.equals(loaded)) {
             return;

@@ -6,7 +6,6 @@ import io.weir.config.parse.ValueParsers;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
-import io.weir.node.state.FileSource;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.decide.AddressSet;
@@ -16,7 +15,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,7 +30,8 @@ interface AddressList extends DataSource {
         for (String entry : entries) {
             if (entry.startsWith("file:")) {
                 Path path = gateway.files().path(entry);
-                lists.add(sources.open(InFile.class, path.toString(), refresh, copy -> new InFile(entry, path)));
+                lists.add(sources.open(
+                        FileList.class, path.toString(), refresh, copy -> new FileList(entry, path, copy)));
             } else if (AddressPolicy.isDownloaded(entry)) {
                 URI url = url(entry, gateway.secrets());
                 lists.add(sources.open(
@@ -55,51 +54,6 @@ interface AddressList extends DataSource {
                     .orElseThrow(() -> new StagingException(entry + ": is not " + ServerUrls.ANY));
         } catch (IOException e) {
             throw new StagingException(entry + ": cannot be read on this node: " + e.getMessage());
-        }
-    }
-
-    /** It may be empty when it is first read, so that another program can fill it later. */
-    final class InFile implements AddressList {
-        private final Status status;
-        private final FileSource file;
-        private volatile AddressSet networks = new AddressSet(List.of());
-
-        InFile(String name, Path path) {
-            status = new Status(name);
-            file = new FileSource(path, status, this::load);
-        }
-
-        private Runnable load(Path path, boolean replaces) throws IOException {
-            AddressSet read = new AddressListParser(status.name(), true, !replaces || networks.size() == 0).read(path);
-            return () -> {
-                networks = read;
-                status.succeeded(read.size(), Instant.now());
-            };
-        }
-
-        @Override
-        public AddressSet networks() {
-            return networks;
-        }
-
-        @Override
-        public void open(Purpose purpose) {
-            file.open();
-        }
-
-        @Override
-        public void reopen() {
-            file.reload();
-        }
-
-        @Override
-        public void poll(Instant now, Duration refresh) {
-            file.poll();
-        }
-
-        @Override
-        public Status status() {
-            return status;
         }
     }
 }

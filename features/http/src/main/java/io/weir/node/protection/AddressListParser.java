@@ -33,6 +33,9 @@ final class AddressListParser {
     private static final Pattern NO_ENTRY =
             Pattern.compile("(?:ExitNode|Published|LastStatus) .*|\\{\"type\": ?\"metadata\".*");
 
+    /** What a cut leaves of a prefix length: {@code /24} becomes {@code /2}, a quarter of all addresses. */
+    private static final Pattern CUT_PREFIX = Pattern.compile("[\\d.]+/[1-3]|[\\p{XDigit}:]+/(?:[1-9]|1[0-2])");
+
     private final String name;
     private final boolean quotes;
     private final AddressSet.Builder networks = new AddressSet.Builder();
@@ -100,7 +103,12 @@ final class AddressListParser {
                 previous = next;
             }
         }
-        take(new String(line, 0, length).strip());
+        String last = new String(line, 0, length).strip();
+        take(last);
+        if (!mayBeEmpty && CUT_PREFIX.matcher(last).matches()) {
+            throw new StagingException(
+                    name + ":" + number + ": seems to be cut within a prefix length (expected a line break after it)");
+        }
     }
 
     private void take(String line) {

@@ -74,7 +74,7 @@ final class AddressListTest {
     }
 
     private AddressList inFile(byte[] content) throws IOException {
-        AddressList list = new AddressList.InFile("list", Files.write(folder.resolve("list"), content));
+        AddressList list = new FileList("list", Files.write(folder.resolve("list"), content), folder.resolve("copy"));
         list.open(DataSource.Purpose.CHANGE);
         return list;
     }
@@ -110,10 +110,14 @@ final class AddressListTest {
     void aFileMayStartEmptyButIsEmptiedOnlyOnPurpose() throws IOException {
         AddressList list = inFile(new byte[0]);
         List<String> states = new ArrayList<>();
-        for (String text : List.of("10.0.0.1\n", "", "# none\n", "11.0.0.1\noops\n", "# empty\n")) {
+        for (String text : List.of("10.0.0.1\n", "", "192.0.2.0/2", "11.0.0.1\noops\n", "# empty\n")) {
             Files.writeString(folder.resolve("list"), text);
             list.poll(Instant.EPOCH, HOUR);
             list.poll(Instant.EPOCH, HOUR);
+            AddressList restarted = new FileList("list", folder.resolve("list"), folder.resolve("copy"));
+            restarted.open(DataSource.Purpose.DECIDED);
+            assertThat(has(restarted, "10.0.0.1")).isEqualTo(has(list, "10.0.0.1"));
+            assertThat(restarted.status().problem()).isEqualTo(list.status().problem());
             states.add((has(list, "10.0.0.1") ? "listed" : "free")
                     + (list.status().problem().isPresent() ? ", failing" : ""));
         }

@@ -258,8 +258,7 @@ public final class Exchange {
         boolean stale = loop.snapshots().freshness().isStale(record.startNanos);
         snapshot = loop.snapshots().current();
         RequestChecks.identifyClient(request, client().peer(), terms);
-        request.locateWith(snapshot.locator());
-        record.geo = snapshot.document().defaults().geo();
+        useDatabases();
         requestId.take(request, loop);
         beginTrace();
         HeaderTable fields = request.headers();
@@ -305,7 +304,13 @@ public final class Exchange {
         }
     }
 
+    private void useDatabases() {
+        request.locateWith(snapshot.locator());
+        record.geo = snapshot.document().defaults().geo();
+    }
+
     private void decideBySnapshot(ListenerState.Settings terms) {
+        useDatabases(); // a request that has waited has another snapshot now
         if (terms.internalRoute() != null) {
             serveInternal(terms.internalRoute());
             return;

@@ -1,0 +1,116 @@
+package io.weir.node.protection;
+
+import io.weir.node.state.FileSource;
+import io.weir.node.state.decide.AddressSet;
+import io.weir.node.support.PrivateFiles;
+import io.weir.policy.api.StagingException;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** A list in a file. It may be empty when it is first read, so that another program can fill it later. */
+final class FileList implements AddressList {
+    private final Status status;
+    private final FileSource file;
+
+    /** The last good contents, for a restart. There is none of an empty list. */
+    private final Path copy;
+
+    private volatile AddressSet networks = new AddressSet(List.of());
+
+    FileList(String name, Path path, Path copy) {
+        status = new Status(name);
+        this.copy = copy;
+        file = new FileSource(path, status, this::load);
+    }
+
+    private Runnable load(Path path, boolean replaces) throws IOException {
+        Optional<Path> partial = copyOf(path);
+        boolean hadNetworks = replaces && (networks.size() > 0 || Files.exists(copy));
+        AddressSet read = new AddressListParser(status.name(), true, !hadNetworks).read(partial.orElse(path));
+        return () -> {
+            use(read);
+            keep(partial.filter(any -> read.size() > 0));
+        };
+    }
+
+    /** Empty if that fails: a full disk must not keep a list from changing. */
+    private Optional<Path> copyOf(Path path) {
+        if (!Files.isRegularFile(path) || path.toFile().length() > AddressListParser.MAX_BYTES) {
+            return Optional.empty();
+        }
+        Path partial = Path.of(copy + ".part");
+        try {
+            PrivateFiles.createFolder(Objects.requireNonNull(copy.getParent()));
+            try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
+                Files.copy(path, out);
+                out.getFD().sync();
+            }
+            return Optional.of(partial);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void keep(Optional<Path> partial) {
+        try {
+            if (partial.isPresent()) {
+                Files.move(partial.get(), copy, StandardCopyOption.ATOMIC_MOVE);
+            } else {
+                Files.deleteIfExists(copy);
+            }
+        } catch (IOException e) {
+            status.warn(status.name() + ": cannot be copied to the data directory: " + e.getMessage());
+        }
+    }
+
+    private void use(AddressSet read) {
+        networks = read;
+        status.succeeded(read.size(), Instant.now());
+    }
+
+    @Override
+    public AddressSet networks() {
+        return networks;
+    }
+
+    @Override
+    public void open(Purpose purpose) {
+        if (purpose != Purpose.DECIDED || !Files.exists(copy)) {
+            file.open();
+            return;
+        }
+        try {
+            file.load(true);
+        } catch (StagingException broken) {
+            try {
+                use(new AddressListParser(status.name(), true, true).read(copy));
+            } catch (IOException e) {
+                throw broken;
+            }
+            status.failed(broken.getMessage());
+        }
+    }
+
+    @Override
+    public void reopen() {
+        file.reload();
+    }
+
+    @Override
+    public void poll(Instant now, Duration refresh) {
+        file.poll();
+    }
+
+    @Override
+    public Status status() {
+        return status;
+    }
+}
