@@ -2,6 +2,7 @@ package io.weir.protocol.http;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The standard {@link RequestHead}, parsed from bytes. Reused across requests; not thread-safe. */
@@ -136,9 +137,8 @@ public final class ParsedRequest implements RequestHead {
         location = null;
     }
 
-    /** @param databases null if there are none */
-    public void locateWith(ClientLocation.@Nullable Locator databases) {
-        locator = databases;
+    public void locateWith(Optional<ClientLocation.Locator> databases) {
+        locator = databases.orElse(null);
         location = null;
     }
 

@@ -94,13 +94,13 @@ final class FilterChain implements CoreModule.CoreGateway {
         }
     }
 
-    /** Null if the configuration has no databases. */
-    ClientLocation.@Nullable Locator locator() {
+    /** Empty if the configuration has no databases. */
+    Optional<ClientLocation.Locator> locator() {
         if (document.defaults().geo().databases().isEmpty()) {
-            return null;
+            return Optional.empty();
         }
         factories.require(Geo.class);
-        return service(ClientLocation.Locator.class);
+        return Optional.of(service(ClientLocation.Locator.class));
     }
 
     /** Null if no listener has error pages. */

@@ -7,6 +7,7 @@ import io.weir.node.state.decide.ServerNameTable;
 import io.weir.protocol.http.ClientLocation;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision 0 before the first configuration; increases with every change
  * @param documentHash lower-case hex SHA-256 of the canonical configuration
  * @param tcp TCP routing by listener name
- * @param locator null without databases of countries and networks
+ * @param locator empty without databases of countries and networks
  */
 public record Snapshot(
         long revision,
@@ -25,7 +26,7 @@ public record Snapshot(
         Routing routing,
         Map<String, UpstreamPlan> upstreams,
         Map<String, TcpPlan> tcp,
-        ClientLocation.@Nullable Locator locator,
+        Optional<ClientLocation.Locator> locator,
         Map<String, DataSources.Used> sources) {
     public static final Snapshot EMPTY =
             new Snapshot(0, "", GatewayConfig.EMPTY, List.of(), Routing.NONE, Map.of(), Map.of());
@@ -38,7 +39,7 @@ public record Snapshot(
             Routing routing,
             Map<String, UpstreamPlan> upstreams,
             Map<String, TcpPlan> tcp) {
-        this(revision, documentHash, document, listeners, routing, upstreams, tcp, null, Map.of());
+        this(revision, documentHash, document, listeners, routing, upstreams, tcp, Optional.empty(), Map.of());
     }
 
     public Snapshot {

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -139,8 +140,8 @@ final class GeoFileTest {
         Files.write(folder.resolve("db"), flat("country", "NO"));
         DataSources.OfRevision sources = new DataSources(folder).of(GatewayConfig.EMPTY);
         ParsedRequest request = new ParsedRequest(16);
-        request.locateWith(
-                GeoLocator.open(new Geo(List.of("file:db"), false, false, Set.of()), new ConfigFiles(folder), sources));
+        request.locateWith(Optional.of(GeoLocator.open(
+                new Geo(List.of("file:db"), false, false, Set.of()), new ConfigFiles(folder), sources)));
         request.from(new byte[] {1, 2, 3, 4}, "");
         ClientLocation first = request.clientLocation();
         request.from(new byte[] {1, 2, 3, 4}, "");

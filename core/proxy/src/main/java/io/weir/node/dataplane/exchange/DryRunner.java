@@ -382,7 +382,7 @@ public final class DryRunner {
                 summary += " The client is " + String.join(", and ", listenerNotes) + ".";
             }
             ClientLocation location =
-                    snapshot.locator() == null || record.head == null ? null : record.head.clientLocation();
+                    snapshot.locator().isEmpty() || record.head == null ? null : record.head.clientLocation();
             result.complete(new ExplainReport(
                     snapshot.revision(),
                     branches.isEmpty()
