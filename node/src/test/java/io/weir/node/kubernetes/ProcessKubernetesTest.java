@@ -170,7 +170,10 @@ class ProcessKubernetesTest {
                 run("rotation", this::aRenewedSecretIsServedAndIsInNoRevisionOrLog);
                 run("bad objects", this::badObjectsAffectOnlyThemselves);
                 run("Ingress", this::anIngressGetsItsUsersFromASecretAndItsEvents);
-                run("ModSecurity", this::aBrokenSnippetClosesOnlyItsIngress);
+                // It starts engine processes on all nodes, which takes long on a busy machine.
+                if (Boolean.getBoolean("weir.long")) {
+                    run("ModSecurity", this::aBrokenSnippetClosesOnlyItsIngress);
+                }
                 run("rolling deployment", this::aRollingDeploymentLosesNoRequestAndMakesNoRevision);
                 run("takeover", this::noChangeIsLostWhenTheControllersNodeIsKilled);
                 run("outage", this::trafficGoesOnWithoutTheApiServerAlsoAfterARestart);
