@@ -15,6 +15,7 @@ import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
+import io.weir.node.configuration.DataSourcesModule;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.kubernetes.KubernetesWiring;
 import io.weir.node.limits.ClusterLimits;
@@ -23,6 +24,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.policystate.ClusterPolicyStates;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
+import io.weir.node.state.DataSources;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.LocalSecrets;
@@ -65,8 +67,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** docs/reference/metrics.md lists what is scraped, no more and no less. */
 @Tag("cluster")
 class MetricsDocumentTest {
-    /** BudgetCountersTest has the rows of budgets, since {@code node} does not import that feature. */
-    private static final Pattern ROW = Pattern.compile("^\\| `(weir_(?!budget_)\\w+)` \\|", Pattern.MULTILINE);
+    /** The features that {@code node} does not import check their rows with {@code DocumentedMetrics}. */
+    private static final Pattern ROW =
+            Pattern.compile("^\\| `(weir_(?!budget_|bans|waf_)\\w+)` \\|", Pattern.MULTILINE);
 
     private static final Pattern TYPE = Pattern.compile("^# TYPE (\\w+) ", Pattern.MULTILINE);
 
@@ -82,6 +85,7 @@ class MetricsDocumentTest {
             Metrics metrics = new WithOneSeries(telemetry);
             Snapshots snapshots = new Snapshots();
             usage.registerMetrics(metrics);
+            DataSourcesModule.registerMetrics(metrics, new DataSources(folder));
             SentMessages.of(system).registerMetrics(metrics);
             Voters.get(system).registerMetrics(metrics);
             new ClusterStorage(system, new LocalCalls("a"), folder).registerMetrics(metrics);

@@ -52,7 +52,10 @@ public final class DataSourcesModule implements NodeModule {
                 .flatMap(status -> status.problem().stream())
                 .sorted()
                 .reduce((some, more) -> some + ". " + more));
-        Metrics metrics = node.metrics();
+        registerMetrics(node.metrics(), sources);
+    }
+
+    public static void registerMetrics(Metrics metrics, DataSources sources) {
         metrics.gauges(
                 "weir.source.entries",
                 "Networks of an address list, or tree nodes of a database",

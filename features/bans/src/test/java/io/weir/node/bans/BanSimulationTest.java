@@ -2,14 +2,17 @@ package io.weir.node.bans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.bans.decide.Ban;
 import io.weir.node.bans.decide.BanKey;
 import io.weir.node.bans.decide.BanTerms;
 import io.weir.node.bans.decide.Prefix;
 import io.weir.node.bans.decide.StrikeCounts;
 import io.weir.node.support.RecordTexts;
+import io.weir.node.testkit.DocumentedMetrics;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +24,7 @@ class BanSimulationTest {
     private static final long HOUR = 3_600_000;
     private static final BanTerms TERMS = new BanTerms(20, 60_000, HOUR, 3 * HOUR, 24 * HOUR, false);
     private static final BanTerms AT_ONCE = new BanTerms(1, 60_000, HOUR, HOUR, HOUR, false);
-private static final BanKey SCANNER = address(-1);
+    private static final BanKey SCANNER = address(-1);
 
     private static BanKey address(int number) {
         return BanKey.of("p", new Prefix(true, (long) number << 32, 32));
@@ -69,6 +72,12 @@ private static final BanKey SCANNER = address(-1);
             assertThat(cluster.nodes.values())
                     .allSatisfy(node -> assertThat(node.table().all()).isEqualTo(cluster.audited));
         });
+    }
+
+    @Test
+    void theManualListsTheMetrics() throws IOException {
+        DocumentedMetrics.assertListed(
+                "weir_bans", metrics -> cluster(1).node("a").registerMetrics(metrics, () -> GatewayConfig.EMPTY));
     }
 
     @Test
@@ -154,15 +163,17 @@ private static final BanKey SCANNER = address(-1);
     }
 
     @Test
-void aFloodOnOnePolicyDoesNotDelayAnother() {
-SimulatedBans cluster = new SimulatedBans(1);
-Bans node = cluster.start("a");
-for (int i = 0; i < 2_000; i++) { node.strike(new BanKey("other", true, "c" + i, ""), AT_ONCE, "404"); }
-strike(cluster, 20);
-assertThat(cluster.log).hasSize(BanWriter.WRITES.burst() + 1).containsKey(SCANNER.id());
-}
+    void aFloodOnOnePolicyDoesNotDelayAnother() {
+        SimulatedBans cluster = new SimulatedBans(1);
+        Bans node = cluster.start("a");
+        for (int i = 0; i < 2_000; i++) {
+            node.strike(new BanKey("other", true, "c" + i, ""), AT_ONCE, "404");
+        }
+        strike(cluster, 20);
+        assertThat(cluster.log).hasSize(BanWriter.WRITES.burst() + 1).containsKey(SCANNER.id());
+    }
 
-@Test
+    @Test
     void aScannerIsCountedAmongAMillionOtherAddresses() {
         StrikeCounts counts = new StrikeCounts(100_000, 1_000_000);
         for (int i = 1; i <= 1_000_000; i++) {

@@ -1,59 +1,13 @@
 package io.weir.node.budget;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.weir.node.state.Spending;
-import io.weir.node.support.Metrics;
-import io.weir.node.testkit.Repository;
+import io.weir.node.testkit.DocumentedMetrics;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class BudgetCountersTest {
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(weir_budget_\\w+)` \\|");
-
     @Test
     void theManualListsTheMetricsOfBudgets() throws IOException {
-        Names names = new Names(new ArrayList<>());
-        new BudgetCounters(Spending.NONE).registerMetrics(names);
-
-        assertThat(ROW.matcher(Files.readString(Repository.path("docs/reference/metrics.md")))
-                        .results()
-                        .map(row -> row.group(1)))
-                .isNotEmpty()
-                .containsExactlyInAnyOrderElementsOf(names.scraped());
-    }
-
-    /** Collects the names that Prometheus sees. */
-    private record Names(List<String> scraped) implements Metrics {
-        @Override
-        public void counter(String name, String help, LongSupplier total) {
-            add(name + ".total");
-        }
-
-        @Override
-        public void gauge(String name, String help, LongSupplier value) {
-            add(name);
-        }
-
-        @Override
-        public void counters(String name, String help, String label, Supplier<Map<String, Long>> totals) {
-            add(name + ".total");
-        }
-
-        @Override
-        public void gauges(String name, String help, String label, Supplier<Map<String, Double>> values) {
-            add(name);
-        }
-
-        private void add(String name) {
-            scraped.add(name.replace('.', '_'));
-        }
+        DocumentedMetrics.assertListed("weir_budget_", new BudgetCounters(Spending.NONE)::registerMetrics);
     }
 }
