@@ -150,6 +150,10 @@ final class BanResource implements AdminExtension {
         if (bans.table().all().filter(ban -> ban.manual() && ban.holdsAt(now)).count() + added.size() > MAX_MANUAL) {
             throw conflict("Admins can add up to " + MAX_MANUAL + " bans. An address policy takes longer lists.");
         }
+        address.map(IpAddress::parse).ifPresent(one -> document().listeners().stream()
+                .filter(listener -> BanFilter.addresses(listener.trusted()).contains(one))
+                .forEach(listener -> warnings.add("The ban does not hold on the listener " + listener.name()
+                        + ", which trusts this address as a proxy.")));
         consumer.filter(name -> !stored.has(name)
                         && document().consumers().stream()
                                 .noneMatch(one -> one.name().equals(name)))
