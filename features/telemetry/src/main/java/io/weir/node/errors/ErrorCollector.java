@@ -56,6 +56,8 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
         }
         if (matches != null && matches.outcome().endsWith("detected")) {
             count(exchange, true, "waf-detected", 0, rulesCause(matches));
+        } else if (matches != null && matches.outcome().equals("too-large") && exchange.problemType == null) {
+            count(exchange, true, "waf-detected", 0, "the body exceeds max-body");
         }
         if (exchange.problemType != null) {
             int status = exchange.problem == null ? exchange.status : exchange.problem.status();

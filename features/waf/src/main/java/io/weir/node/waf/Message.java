@@ -6,6 +6,7 @@ import io.weir.node.coding.ContentDecoder;
 import io.weir.node.coding.ContentEncodingHeader;
 import io.weir.node.coding.Decompressor;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,17 @@ final class Message {
                                 .toList(),
                 bytes.length > maxBytes ? Arrays.copyOf(bytes, maxBytes) : bytes,
                 cut || bytes.length > maxBytes);
+    }
+
+    /** With a body that the engine can parse, if it was cut. */
+    Message closed() {
+        return cut
+                ? new Message(
+                        headers,
+                        CutBodies.close(value(headers, "Content-Type"), new String(body, StandardCharsets.ISO_8859_1))
+                                .getBytes(StandardCharsets.ISO_8859_1),
+                        true)
+                : this;
     }
 
     /** Stops soon after {@code maxBytes}. */

@@ -13,6 +13,8 @@ final class PolicyRules {
     private static final int MALFORMED_BODY = 2_100_000_001;
     private static final int CODED_BODY = 2_100_000_002;
 
+    private static final int SCORE_REACHED = 949_110;
+
     private static final String BODY_DEFAULTS =
             """
             SecRequestBodyAccess On
@@ -88,6 +90,27 @@ final class PolicyRules {
                         .collect(Collectors.joining("\n"))));
         all.removeIf(part -> part.text().isBlank());
         return RuleSet.of(all);
+    }
+
+    /** Exclusions that have no effect, or switch the Core Rule Set off. */
+    static List<String> doubtfulExclusions(WafPolicy policy, RuleSet rules) {
+        List<String> texts = new ArrayList<>();
+        for (WafPolicy.Exclusion exclusion : policy.exclusions()) {
+            for (WafPolicy.IdRange ids : exclusion.rules()) {
+                if (rules.rules().noneMatch(rule -> ids.has(rule.id()))) {
+                    texts.add("exclude: no SecRule has the id " + ids.first()
+                            + (ids.last() > ids.first() ? " to " + ids.last() : ""));
+                } else if (ids.has(SCORE_REACHED) && exclusion.targets().isEmpty()) {
+                    texts.add("exclude: without the rule " + SCORE_REACHED + ", the Core Rule Set denies no request");
+                }
+            }
+            exclusion.tags().stream()
+                    .filter(tag -> rules.parts().stream()
+                            .noneMatch(part -> part.text().contains("tag:'" + tag + "'")
+                                    || part.text().contains("tag:" + tag)))
+                    .forEach(tag -> texts.add("exclude: no rule has the tag " + tag));
+        }
+        return texts;
     }
 
     private static RuleSet.Part part(String name, String text) {

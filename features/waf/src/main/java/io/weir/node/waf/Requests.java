@@ -30,6 +30,9 @@ final class Requests {
                     default -> "2.0";
                 };
         List<Message.Header> headers = headers(exchange);
+        if (body.length == 0 && exchange.body().length() != 0) {
+            headers.removeIf(header -> header.is("Content-Encoding")); // of a body that passes unread
+        }
         // Rules take a body without a declared length for an anomaly, which it is only in HTTP/1.
         if (!version.startsWith("1")
                 && (body.length > 0 || head.method() == Method.POST)

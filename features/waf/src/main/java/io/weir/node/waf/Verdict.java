@@ -32,6 +32,9 @@ record Verdict(Kind kind, int status, String location, List<RuleMatches.Match> m
 
     /** The word for logs and metrics. */
     String outcome(WafPolicy policy) {
+        if (kind == Kind.PARTIAL && !policy.partial()) {
+            return EnumNames.of(Kind.TOO_LARGE); // as it will be in the mode block
+        }
         return kind == Kind.DENIED && !policy.blocks() ? "detected" : EnumNames.of(kind);
     }
 }

@@ -31,6 +31,7 @@ public final class WafModule implements NodeModule {
                         WafReader::read,
                         Rule.GUARDS,
                         Rule.ONLY_LIMITS,
+                        Rule.VARIES_RESPONSES,
                         Rule.ONCE_PER_ROUTE)
                 .about("Checks requests with ModSecurity rules, such as the OWASP Core Rule Set.")
                 // It judges what the client has sent. What later policies write is the operator's own.
@@ -88,7 +89,10 @@ public final class WafModule implements NodeModule {
             try (Firewall firewall = new Firewall(library, List::of)) {
                 for (WafPolicy policy : policies) {
                     try {
-                        firewall.pool().prepare(policy.withOneWorker(), rules.of(policy));
+                        RuleSet all = rules.of(policy);
+                        firewall.pool().prepare(policy.withOneWorker(), all);
+                        PolicyRules.doubtfulExclusions(policy, all)
+                                .forEach(text -> warnings.add("policy " + policy.name() + ": " + text));
                     } catch (RulesException | StagingException | InvalidPathException e) {
                         String text = "policy " + policy.name() + ": " + e.getMessage();
                         if (e instanceof RulesException cause && cause.missing) {

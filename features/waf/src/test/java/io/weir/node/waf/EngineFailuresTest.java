@@ -148,6 +148,20 @@ final class EngineFailuresTest {
                 .contains("libmodsecurity3");
     }
 
+    @Test
+    void warnsOfExclusionsThatDoNothingOrTooMuch() {
+        WafPolicy policy = WafModule.policies(ConfigReader.read(
+                                "weir: 1\npolicies: [{ name: w, waf: { exclude: [{ rules: [942100, 94210, 949110], tags: [attack-sqli, attack-sql] }] } }]",
+                                "test.yaml")
+                        .orThrow())
+                .get(0);
+        assertThat(PolicyRules.doubtfulExclusions(policy, new RuleFiles(new ConfigFiles(folder)).of(policy)))
+                .containsExactly(
+                        "exclude: no SecRule has the id 94210",
+                        "exclude: without the rule 949110, the Core Rule Set denies no request",
+                        "exclude: no rule has the tag attack-sql");
+    }
+
     private ConfigChecker.Findings check(String library) {
         GatewayConfig config = ConfigReader.read(
                         "weir: 1\npolicies: [{ name: w, waf: { " + rules + " } }]", "test.yaml")

@@ -5,10 +5,12 @@ import static io.weir.node.waf.WafGateway.head;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.RuleMatches;
+import io.weir.node.testkit.DocumentedMetrics;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -174,7 +176,8 @@ final class WafOnTheWireTest {
         for (String path : List.of("/partial", "/detect")) {
             assertThat(post(path, JSON, large).status()).isEqualTo(200);
             assertThat(waf.forwardedBody().equals(large)).isTrue();
-            assertThat(waf.matches()).isEqualTo(new RuleMatches(false, "partial", List.of()));
+            assertThat(waf.matches())
+                    .isEqualTo(new RuleMatches(false, path.equals("/detect") ? "too-large" : "partial", List.of()));
             try (WireClient client = waf.gateway.client()) {
                 client.send(head(
                         "POST " + path, "Content-Type: " + JSON, "Transfer-Encoding: chunked", "Expect: 100-continue"));
@@ -184,6 +187,50 @@ final class WafOnTheWireTest {
                 assertThat(waf.forwardedBody().equals(large)).isTrue();
             }
         }
+    }
+
+    @Test
+    void theStartOfABodyIsCheckedWhereverItIsCut() {
+        String part = "--bound\r\nContent-Disposition: form-data; name=\"%s\r\n\r\n%s\r\n";
+        for (int padding = 870; padding < 975; padding += 3) {
+            for (String value : List.of("plain", "<script>")) {
+                String body = part.formatted("q\"", value + " " + "a".repeat(padding))
+                        + part.formatted("f\"; filename=\"a.png\"", "a".repeat(2_000)) + "--bound--\r\n";
+                assertThat(post("/partial", "multipart/form-data; boundary=bound", body)
+                                .status())
+                        .as("%s %d", value, padding)
+                        .isEqualTo(value.equals("plain") ? 200 : 403);
+            }
+        }
+        for (int padding = 0; padding < 10; padding++) {
+            String body = "{\"q\":\"<script>" + "a".repeat(padding) + "\\u0061\303\251\\\"".repeat(200) + "\"}";
+            assertThat(post("/partial", JSON, body).status()).as("%d", padding).isEqualTo(403);
+            assertThat(post(
+                                    "/partial",
+                                    "application/x-www-form-urlencoded",
+                                    "q=" + "a".repeat(padding) + "%61".repeat(500))
+                            .status())
+                    .isEqualTo(200);
+            assertThat(waf.matches().matches()).isEmpty();
+        }
+    }
+
+    @Test
+    void anUnreadBodyMayBeCompressed() {
+        String body = Gzip.of("{}");
+        assertThat(waf.send(head(
+                                        "POST /unread",
+                                        "Content-Type: " + JSON,
+                                        "Content-Encoding: gzip",
+                                        "Content-Length: " + body.length())
+                                + body)
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void theManualListsTheMetrics() throws IOException {
+        DocumentedMetrics.assertListed("weir_waf_", waf.firewall::reportTo);
     }
 
     @Test
