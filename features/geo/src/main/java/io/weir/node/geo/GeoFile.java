@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -59,11 +60,10 @@ final class GeoFile implements DataSource {
             write(in, partial);
         }
         GeoDatabase next = GeoDatabase.open(status.name(), partial);
-        for (Geo.Attribute attribute : attributes()) {
-            if (replaces && !next.attributes().contains(attribute)) {
-                throw new StagingException(status.name() + ": no longer has the " + attribute.word()
-                        + " (expected a database of the same kind)");
-            }
+        Optional<String> loss = Optional.ofNullable(database).flatMap(next::lossSince);
+        if (replaces && loss.isPresent()) {
+            throw new StagingException(status.name() + ": no longer has " + loss.get()
+                    + " (expected a database of the same kind, or another file name)");
         }
         return () -> {
             keep(partial);

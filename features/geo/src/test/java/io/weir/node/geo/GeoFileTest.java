@@ -126,6 +126,24 @@ final class GeoFileTest {
     }
 
     @Test
+    void aDatabaseWithAnyBlockOfZerosIsRejected() throws IOException {
+        byte[] whole = published("GeoLite2-Country-Test");
+        for (int start = 0; start + 512 <= whole.length; start += 512) {
+            byte[] torn = whole.clone();
+            Arrays.fill(torn, start, start + 512, (byte) 0);
+            assertThatThrownBy(() -> open(torn, DataSource.Purpose.CHANGE)).hasMessageContaining("damaged");
+        }
+    }
+
+    @Test
+    void aDatabaseThatHasLostMostAddressesDoesNotReplaceAGoodOne() throws IOException {
+        GeoFile file = open(flat("country", "NO"), DataSource.Purpose.CHANGE);
+        overwrite(file, published("GeoLite2-Country-Test"));
+        assertThat(locate(file, "1.2.3.4")).isEqualTo("NO unknown");
+        assertThat(file.status().problem()).get().asString().contains("no longer has most IPv4 addresses");
+    }
+
+    @Test
     void aNodeStartsWithItsCopyWhileTheFileIsHalfWritten() throws IOException {
         byte[] whole = published("GeoLite2-Country-Test");
         byte[] half = Arrays.copyOf(whole, whole.length / 2);
