@@ -72,6 +72,9 @@ final class NginxFirewall {
             return new Result(first, Map.of(), "");
         }
         first.differs("each node needs libmodsecurity and the files with rules, and logs matches in its access log");
+        if (conversion.exemptsRequests()) {
+            first.differs("max-body also applies to uploads that a rule exempts with ctl:ruleEngine");
+        }
         if (conversion.lowersLimit()) {
             first.differs("the limits for bodies are lowered to 16 MiB");
         }

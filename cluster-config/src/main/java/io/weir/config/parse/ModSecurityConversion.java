@@ -22,6 +22,7 @@ public final class ModSecurityConversion {
             Pattern.compile("sec(ruleengine|(request|response)body(access|limit|limitaction))");
     private static final Pattern RESPONSE_PHASE = Pattern.compile("(?i)phase:'?([34]|response)");
     private static final Pattern STARTS_BLOCKING = Pattern.compile("(?i)ctl:'?ruleEngine=On");
+    private static final Pattern EXEMPTS = Pattern.compile("(?i)ctl:'?ruleEngine=(Off|DetectionOnly)");
 
     /** With one argument only, because a rule can follow on the same line. */
     private static final Pattern LOGGING =
@@ -33,6 +34,7 @@ public final class ModSecurityConversion {
     private boolean hasRules;
     private boolean hasResponseRules;
     private boolean startsBlocking;
+    private boolean exemptsRequests;
 
     /**
      * Adds directives to the policy.
@@ -104,6 +106,7 @@ public final class ModSecurityConversion {
             hasRules |= previous.equals("secrule") || previous.equals("secaction");
         }
         hasResponseRules |= RESPONSE_PHASE.matcher(directive.text()).find();
+        exemptsRequests |= EXEMPTS.matcher(directive.text()).find();
         startsBlocking |= STARTS_BLOCKING.matcher(directive.text()).find();
     }
 
@@ -128,6 +131,11 @@ public final class ModSecurityConversion {
     /** Without {@code SecRuleEngine}, ModSecurity only logs. */
     public boolean blocks() {
         return !setting("SecRuleEngine").matches("|detectiononly|off");
+    }
+
+    /** Whether rules exempt some requests from blocking. The policy limits their bodies all the same. */
+    public boolean exemptsRequests() {
+        return exemptsRequests && blocks();
     }
 
     /** Whether a limit for bodies is higher than the policy allows. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,15 @@ class ImportFirewallTest {
                 .isEqualTo(expected.replace("MAIN", "file:/etc/nginx/sec/main.conf"));
         assertThat(config.at("/routes/0/policies").toString().contains("waf")).isEqualTo(!expected.isEmpty());
         assertThat(result.report()).noneMatch(line -> line.verdict() == Conversion.Verdict.NOT_POSSIBLE);
+    }
+
+    @Test
+    void reportsThatAnExemptionDoesNotLiftTheLimitForBodies() throws IOException {
+        assertThat(convert("modsecurity_rules 'SecAction \"id:1,ctl:ruleEngine=Off\"';")
+                        .report()
+                        .toString())
+                .contains("max-body also applies");
+        assertThat(convert("").report().toString()).doesNotContain("max-body also applies");
     }
 
     @ParameterizedTest
