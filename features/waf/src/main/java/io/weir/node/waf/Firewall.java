@@ -31,6 +31,10 @@ final class Firewall implements AutoCloseable {
     private volatile @Nullable EnginePool pool;
     private volatile @Nullable Trouble ofEngine;
     private volatile @Nullable Trouble ofChecks;
+
+    /** Kept apart, so that it does not hide what has happened to a policy that blocks. */
+    private volatile @Nullable Trouble ofDetection;
+
     private @Nullable Metrics metrics;
 
     private record Trouble(String text, long nanos) {}
@@ -78,10 +82,15 @@ final class Firewall implements AutoCloseable {
         increment(outcomes, verdict.outcome(policy));
         verdict.matches().forEach(match -> increment(matches, String.valueOf(match.rule())));
         if (verdict.kind().isFailure()) {
-            ofChecks = new Trouble(
+            Trouble trouble = new Trouble(
                     "the policy " + policy.name() + (policy.deniesUnchecked() ? " has rejected" : " has passed")
                             + " requests that it could not check (" + verdict.outcome(policy) + ")",
                     System.nanoTime());
+            if (policy.blocks()) {
+                ofChecks = trouble;
+            } else {
+                ofDetection = trouble;
+            }
         }
     }
 
@@ -102,7 +111,7 @@ final class Firewall implements AutoCloseable {
     Optional<String> warning() {
         return pool == null
                 ? Optional.empty()
-                : Stream.of(ofChecks, ofEngine)
+                : Stream.of(ofChecks, ofDetection, ofEngine)
                         .filter(Objects::nonNull)
                         .filter(trouble -> System.nanoTime() - trouble.nanos() < WARNING_NANOS)
                         .map(Trouble::text)
