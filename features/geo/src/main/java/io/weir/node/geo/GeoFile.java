@@ -48,10 +48,10 @@ final class GeoFile implements DataSource {
     GeoFile(String name, Path path, Path copy) {
         status = new Status(name);
         this.copy = copy;
-        file = new FileSource(path, status, this::load);
+        file = new FileSource(path, status, (changed, replaces) -> load(changed));
     }
 
-    private Runnable load(Path path, boolean replaces) throws IOException {
+    private Runnable load(Path path) throws IOException {
         Path partial = Path.of(copy + ".part");
         try (InputStream in = Files.newInputStream(path)) {
             if (!Files.isRegularFile(path)) {
@@ -60,8 +60,8 @@ final class GeoFile implements DataSource {
             write(in, partial);
         }
         GeoDatabase next = GeoDatabase.open(status.name(), partial);
-        Optional<String> loss = Optional.ofNullable(database).flatMap(next::lossSince);
-        if (replaces && loss.isPresent()) {
+        Optional<String> loss = Optional.ofNullable(database).or(this::lastGood).flatMap(next::lossSince);
+        if (loss.isPresent()) {
             throw new StagingException(status.name() + ": no longer has " + loss.get()
                     + " (expected a database of the same kind, or another file name)");
         }
@@ -69,6 +69,15 @@ final class GeoFile implements DataSource {
             keep(partial);
             use(next);
         };
+    }
+
+    /** Of an earlier start of the node. */
+    private Optional<GeoDatabase> lastGood() {
+        try {
+            return Files.exists(copy) ? Optional.of(GeoDatabase.open(status.name(), copy)) : Optional.empty();
+        } catch (StagingException damagedCopy) {
+            return Optional.empty();
+        }
     }
 
     private void write(InputStream in, Path partial) {

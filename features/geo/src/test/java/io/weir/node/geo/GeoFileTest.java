@@ -141,6 +141,9 @@ final class GeoFileTest {
         overwrite(file, published("GeoLite2-Country-Test"));
         assertThat(locate(file, "1.2.3.4")).isEqualTo("NO unknown");
         assertThat(file.status().problem()).get().asString().contains("no longer has most IPv4 addresses");
+        GeoFile restarted = open(published("GeoLite2-Country-Test"), DataSource.Purpose.DECIDED);
+        assertThat(locate(restarted, "1.2.3.4")).isEqualTo("NO unknown");
+        assertThat(restarted.status().problem()).isPresent();
     }
 
     @Test
