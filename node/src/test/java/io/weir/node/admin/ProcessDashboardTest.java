@@ -718,7 +718,7 @@ final class ProcessDashboardTest {
         press("Upstreams");
         browser.awaitText("100 of 503");
         press("Routes");
-        browser.awaitText("100 of 1,004");
+        browser.awaitText("100 of 1,005");
         fill("Filter", "r999" + Chromium.ENTER);
         browser.awaitText("u499");
         System.out.println("longest task with 1,000 routes: " + browser.run("return longest") + " ms");

@@ -50,14 +50,14 @@ function View({ query, user }) {
   const empty = policies.length ? `${query.q ? 'This client is not' : 'Nobody is'} banned.` : 'The configuration has no ban policy.';
   return html`
     <${Heading} title="Bans" note="Clients that all nodes reject for a time. The audit log has earlier bans.">
-      <${Search} query=${query} placeholder="Address, network or consumer" />
+      <${Search} query=${query} placeholder="Address or consumer" />
       ${may(user, 'operator') && policies.length > 0 && html`<button class="primary" onClick=${() => open(Add, { policies, onDone })}>Ban a client…</button>`}
     <//>
     <${Warnings} report=${changed} />
     <section class="card"><${Loaded} result=${result}>${({ bans, total }) => html`
       <${Table} label="Bans" rows=${bans} rowKey=${(ban) => [ban.policy, ban.issuer, ban.client].join()} empty=${empty} columns=${[
         ...COLUMNS,
-        may(user, 'operator') && { title: 'Action', cell: (ban) => html`<button onClick=${() => open(Lift, { ban, onDone })}>Lift…</button>` },
+        may(user, 'operator') && { title: 'Action', cell: (ban) => html`<button class="unbroken" onClick=${() => open(Lift, { ban, onDone })}>Lift…</button>` },
       ]} />
       ${total > bans.length && html`<p class="more">${format.count(bans.length)} of ${format.count(total)}. ${limit < MAX_ROWS && html`<a href=${linkWith({ top: limit * 2 })}>Show more</a>`}</p>`}`}
     <//></section>
