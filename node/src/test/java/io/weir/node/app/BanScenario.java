@@ -46,6 +46,13 @@ final class BanScenario {
                                 cluster.token())
                         .body())
                 .contains("banned by scanners");
+        assertThat(cluster.send(
+                                0,
+                                "PUT",
+                                "/v1/config?dry-run=true",
+                                cluster.document(DOCUMENT.replace("scanners", "renamed")))
+                        .body())
+                .contains("suspends 1 ban");
         adminsAddAndLift();
 
         cluster.node(1).kill();
@@ -54,6 +61,11 @@ final class BanScenario {
         cluster.startAgain(1);
         assertThat(statuses(SCANNER)).containsOnly(403);
         assertThat(statuses("203.0.113.8")).as("one response below the count").containsOnly(200);
+
+        cluster.configure(DOCUMENT.replace("scanners", "renamed"));
+        assertThat(cluster.delete(0, "/v1/bans?all=true").body())
+                .as("also those of a former policy")
+                .contains(SCANNER);
     }
 
     private void adminsAddAndLift() {

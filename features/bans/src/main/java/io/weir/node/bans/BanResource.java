@@ -81,20 +81,22 @@ final class BanResource implements AdminExtension {
     private CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery("policy", "address", "consumer", "limit");
         int limit = call.number("limit", 1, 2 * BanWriter.MAX_BANS, SHOWN);
-        List<Ban> found = select(call);
+        List<Ban> found = select(call, ofPolicies(call));
         return AdminResponses.ok(new BansReport(
                 views(found, limit),
                 found.size(),
                 BanPolicy.in(document()).map(BanPolicy::name).toList()));
     }
 
+    private Stream<Ban> ofPolicies(AdminRequest call) {
+        return policies(call.query("policy")).stream().flatMap(bans::of);
+    }
+
     /** An address selects the bans that cover it, and those within it. */
-    private List<Ban> select(AdminRequest call) {
+    private List<Ban> select(AdminRequest call, Stream<Ban> all) {
         Optional<Prefix> address = call.query("address").map(BanResource::network);
         Optional<String> consumer = call.query("consumer").map(keys::of);
-        return policies(call.query("policy")).stream()
-                .flatMap(bans::of)
-                .filter(ban -> address.isEmpty()
+        return all.filter(ban -> address.isEmpty()
                         || ban.key()
                                 .network()
                                 .filter(one -> one.covers(address.get())
@@ -218,7 +220,9 @@ final class BanResource implements AdminExtension {
                     throw AdminException.notStored();
                 })
                 .thenComposeAsync(current -> {
-                    Map<Boolean, List<Ban>> within = select(call).stream()
+                    // A rollback would bring back the bans of a deleted policy.
+                    Stream<Ban> all = call.query("policy").isPresent() ? ofPolicies(call) : bans.unexpired();
+                    Map<Boolean, List<Ban>> within = select(call, all).stream()
                             .collect(Collectors.partitioningBy(ban -> address.isEmpty()
                                     || address.get().covers(ban.key().network().orElseThrow())));
                     List<Ban> lifted = within.getOrDefault(true, List.of());

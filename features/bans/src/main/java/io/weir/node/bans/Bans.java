@@ -83,8 +83,13 @@ final class Bans {
 
     /** Those that hold now. */
     Stream<Ban> of(BanPolicy policy) {
+        return unexpired().filter(policy::has);
+    }
+
+    /** Also those whose policy is gone. */
+    Stream<Ban> unexpired() {
         long now = now();
-        return table.all().filter(ban -> ban.holdsAt(now) && policy.has(ban));
+        return table.all().filter(ban -> ban.holdsAt(now));
     }
 
     BanTable table() {

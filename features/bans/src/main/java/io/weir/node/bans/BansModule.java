@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -85,11 +86,25 @@ public final class BansModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         Bans bans = admin.get(Bans.class);
+        admin.changes().addWarnings(next -> suspended(bans, next));
         admin.add(
                 new BanResource(admin.config(), bans, admin.get(ConsumerKeys.class), admin.get(StoredConsumers.class)));
         admin.status().addNotes(() -> BanPolicy.in(admin.config().live().document())
                 .flatMap(policy -> note(policy, bans.of(policy).count()).stream())
                 .toList());
+    }
+
+    private static List<String> suspended(Bans bans, GatewayConfig next) {
+        List<BanPolicy> policies = BanPolicy.in(next).toList();
+        return bans
+                .unexpired()
+                .filter(ban -> !ban.shadow() && policies.stream().noneMatch(policy -> policy.has(ban)))
+                .collect(Collectors.groupingBy(ban -> ban.key().policy(), TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .map(policy -> "policy " + policy.getKey() + " is gone or has another key, which suspends "
+                        + Wording.count(policy.getValue(), "ban"))
+                .toList();
     }
 
     private static Optional<String> note(BanPolicy policy, long count) {
