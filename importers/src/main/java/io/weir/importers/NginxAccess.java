@@ -2,6 +2,8 @@ package io.weir.importers;
 
 import static io.weir.importers.Draft.map;
 
+import io.weir.config.model.Credential;
+import io.weir.config.parse.Units;
 import io.weir.importers.RequestTest.Kind;
 import io.weir.importers.RouteList.Leaf;
 import java.util.ArrayList;
@@ -147,6 +149,21 @@ final class NginxAccess {
         return content.apply(route);
     }
 
+    private static String timeout(NginxScope target) {
+        Optional<Statement> read = target.first("proxy_read_timeout");
+        String text = Draft.duration(read.map(Statement::value).orElse("60"), "s");
+        long wanted =
+                Units.duration(text).orElse(Credential.ForwardAuth.MAX_TIMEOUT).toMillis();
+        long possible = Math.max(
+                Credential.ForwardAuth.MIN_TIMEOUT.toMillis(),
+                Math.min(wanted, Credential.ForwardAuth.MAX_TIMEOUT.toMillis()));
+        String timeout = Draft.duration(Long.toString(possible), "ms");
+        if (possible != wanted) {
+            read.orElseThrow().differs("the server of auth_request has " + timeout);
+        }
+        return timeout;
+    }
+
     private Optional<Map<String, Object>> forwardAuth(Statement subrequest) {
         NginxState state = route.state.in(NginxLocations.of(subrequest.value(), route.state));
         Statement tried = state.scope.own().child("try_files");
@@ -221,6 +238,8 @@ final class NginxAccess {
                 .map(address -> map(
                         "url",
                         url.group(1) + "://" + address + asked,
+                        "timeout",
+                        timeout(target),
                         "original-url",
                         true,
                         "copy-request-headers",

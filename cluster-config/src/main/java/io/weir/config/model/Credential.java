@@ -133,6 +133,9 @@ public sealed interface Credential {
 
         public static final String ALL = "*";
 
+        public static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
+        public static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
+
         public ForwardAuth {
             requestFields = List.copyOf(requestFields);
             responseFields = List.copyOf(responseFields);

@@ -216,6 +216,8 @@ final class CredentialReader {
     private static final class ForwardAuthReader {
         static final Duration TIMEOUT = Duration.ofSeconds(2);
         static final List<String> REQUEST_FIELDS = List.of("Authorization", "Cookie");
+        private static final ValueType<Duration> TIMEOUTS =
+                ValueType.duration(Credential.ForwardAuth.MIN_TIMEOUT, Credential.ForwardAuth.MAX_TIMEOUT);
         private static final String FIELDS = "end-to-end headers, e.g. [Authorization, X-Api-Key]";
         private static final URI NOWHERE = URI.create("https://nowhere.invalid/");
 
@@ -244,8 +246,7 @@ final class CredentialReader {
                             .value(
                                     "consumer-header",
                                     ValueTypes.HEADER.parsedBy(ForwardAuthReader::field, ValueParsers.FIELD)),
-                    fields.about("How long the server may take.")
-                            .valueOr("timeout", IntrospectionReader.TIMEOUTS, TIMEOUT),
+                    fields.about("How long the server may take.").valueOr("timeout", TIMEOUTS, TIMEOUT),
                     fields.about("What happens if the server gives no decision: the client gets"
                                     + " 503, or the request is accepted without a consumer.")
                             .valueOr("when-down", ValueType.either("allow", "deny"), false),
@@ -310,7 +311,7 @@ final class CredentialReader {
         private static final URI NOWHERE = URI.create("https://nowhere.invalid/");
         private static final SecretRef NOTHING = new SecretRef(SecretRef.Kind.ENV, "NOTHING");
 
-        static final ValueType<Duration> TIMEOUTS = ValueType.duration(MIN_TIMEOUT, MAX_TIMEOUT);
+        private static final ValueType<Duration> TIMEOUTS = ValueType.duration(MIN_TIMEOUT, MAX_TIMEOUT);
 
         private IntrospectionReader() {}
 

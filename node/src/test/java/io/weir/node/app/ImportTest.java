@@ -212,9 +212,31 @@ class ImportTest {
                 WireMessage response = client.get(target, rules.contains("auth_request") ? "Authorization: a\r\n" : "");
 
                 assertThat(result.report()).noneMatch(line -> line.verdict() == Conversion.Verdict.NOT_POSSIBLE);
-                assertThat(response.status() + " " + response.values(header)).isEqualTo(expected);
+                assertThat(response.status() + " " + response.values(header))
+                        .as("%s", response.body())
+                        .isEqualTo(expected);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 60s, false",
+        "proxy_read_timeout 7;, 7s, false",
+        "proxy_read_timeout 1d;, 600s, true",
+        "proxy_read_timeout 5ms;, 100ms, true"
+    })
+    void anAuthServerHasAsMuchTimeAsInNginx(String directive, String timeout, boolean differs) throws IOException {
+        Conversion result = convert(
+                Format.NGINX,
+                "server { listen 8080; location / { auth_request /a; proxy_pass http://b:1; }"
+                        + " location = /a { internal; " + directive + " proxy_pass http://a:1; } }");
+
+        assertThat(result.yaml().replace("\"", "")).contains(" timeout: " + timeout);
+        assertThat(result.report().toString().contains("auth_request has " + timeout))
+                .isEqualTo(differs);
+        assertThat(ConfigReader.read(result.yaml(), "weir.yaml").orThrow().policies())
+                .isNotEmpty();
     }
 
     @Test

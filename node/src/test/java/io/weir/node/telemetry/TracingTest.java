@@ -386,7 +386,7 @@ class TracingTest {
                 policies:
                   - { name: id, request-id: { header: X-Correlation-Id } }
                   - name: in
-                    authenticate: { any-of: [{ forward-auth: { url: "http://%s/check?key=secret", copy-request-headers: [TraceState] } }] }
+                    authenticate: { any-of: [{ forward-auth: { url: "http://%s/check?key=secret", copy-request-headers: [TraceState], timeout: 1m } }] }
                 upstreams: [{ name: good, endpoints: ["%s"] }]
                 routes: [{ name: all, match: { path: /** }, policies: [id, in], to: good }]
                 """

@@ -78,7 +78,8 @@ final class CredentialCheck implements Authenticator.AuthCallback {
 
     private void resume(Outcome taken) {
         Outcome outcome = taken == Outcome.CONTINUE ? run() : taken;
-        if (outcome != Outcome.WAIT) {
+        // WAIT sets the deadline anew, so that the server of forward-auth gets all of its timeout.
+        if (outcome != Outcome.WAIT || (waits && authenticators[next] instanceof ForwardAuthenticator)) {
             exchange.resume(outcome);
         }
     }

@@ -6,6 +6,8 @@ import io.weir.node.auth.Authenticator.CredentialStripper;
 import io.weir.node.auth.token.IdentityProviders.TrustedCalls;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.support.Failures;
+import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -18,18 +20,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delegates each decision to an auth server. 2xx admits the request; a redirect or 4xx is relayed to the client;
  * anything else counts as unavailable.
  */
 final class ForwardAuthenticator implements Authenticator {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardAuthenticator.class);
     private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     private static final int MAX_BYTES = 64 * 1024;
     /** Limit on concurrent calls. */
@@ -46,6 +52,7 @@ final class ForwardAuthenticator implements Authenticator {
     private final boolean usesAuthorization;
     private final CredentialStripper stripping;
     private final AtomicInteger activeCalls = new AtomicInteger();
+    private final LogThrottle failureLog = new LogThrottle();
 
     ForwardAuthenticator(Credential.ForwardAuth policy, AuthenticatorContext parts) {
         this.policy = policy;
@@ -64,11 +71,15 @@ final class ForwardAuthenticator implements Authenticator {
         strip(exchange);
         if (activeCalls.incrementAndGet() > MAX_CONCURRENT_CALLS) {
             activeCalls.decrementAndGet();
-            return undecided();
+            return undecided("too many requests wait for it");
         }
+        CoreContext.of(exchange).extendWait(policy.timeout().toNanos());
         ask(exchange).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
             activeCalls.decrementAndGet();
-            later.onResult(reply == null ? undecided() : decided(exchange, reply));
+            later.onResult(
+                    reply == null
+                            ? undecided(Failures.ofCall(failure, cause -> Optional.empty()))
+                            : decided(exchange, reply));
         }));
         return Result.PENDING;
     }
@@ -109,7 +120,14 @@ final class ForwardAuthenticator implements Authenticator {
         return "";
     }
 
-    private Result undecided() {
+    private Result undecided(String reason) {
+        if (failureLog.tryAcquire()) {
+            // The path and the query may have secrets.
+            LOG.warn(
+                    "The forward-auth server {} gave no decision: {}",
+                    policy.url().getAuthority(),
+                    reason);
+        }
         return policy.admitsWhenDown() ? Result.NOBODY : Result.UNAVAILABLE;
     }
 
@@ -119,7 +137,7 @@ final class ForwardAuthenticator implements Authenticator {
             return admit(exchange, reply);
         }
         if (status < 300 || status >= 500 || status == 304) {
-            return undecided();
+            return undecided("it responded with the status " + status);
         }
         if (status == 401 || status == 403) {
             exchange.log().denialReason(DenialReason.FORWARD_AUTH);

@@ -53,7 +53,7 @@ class CredentialsOnOtherRoutesTest {
                           - { name: kept, match: { path: /kept/** }, to: backend, policies: [kept] }
                           - { name: decided, match: { path: /decided/** }, to: backend, policies: [decided] }
                         policies:
-                          - { name: decided, authenticate: { any-of: [{ forward-auth: { url: "http://%s/decide" } }] } }
+                          - { name: decided, authenticate: { any-of: [{ forward-auth: { url: "http://%s/decide", timeout: 1m } }] } }
                           - { name: in, authenticate: { any-of: [%s] } }
                           - { name: kept, authenticate: { any-of: [%s], forward-credentials: true } }
                           - { name: guest, authenticate: { any-of: [{ anonymous: {} }] } }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
@@ -106,7 +107,7 @@ class DecidersOnTheWireTest {
                         "Content-Length: 0",
                         ""));
                 TestGateway gateway = gateway("forward-auth: { url: \"http://" + decider.address()
-                        + "/\", login: \"https://login.test/?rd={url}\", original-url: true }");
+                        + "/\", login: \"https://login.test/?rd={url}\", original-url: true, timeout: 1m }");
                 WireClient client = gateway.client()) {
             WireMessage response = client.send("GET /a?b=1&c=%20 HTTP/1.1\r\nHost: h:81\r\n\r\n")
                     .answer();
@@ -192,7 +193,8 @@ class DecidersOnTheWireTest {
     }
 
     private static String decider(TestBackend decider, String more) {
-        return "forward-auth: { url: \"http://" + decider.address() + "/check?a=b\"" + more + " }";
+        return "forward-auth: { url: \"http://" + decider.address() + "/check?a=b\""
+                + (more.contains("timeout") ? "" : ", timeout: 1m") + more + " }";
     }
 
     private static String answer(int status, String... lines) {
@@ -292,11 +294,31 @@ class DecidersOnTheWireTest {
             assertThat(client.get("/").status()).as("silent").isEqualTo(status);
             end.countDown();
         }
-        try (TestBackend gone = TestBackend.saying("");
+        try (Logged log = Logged.of(ForwardAuthenticator.class.getName());
+                TestBackend gone = TestBackend.saying("");
                 TestGateway gateway = gateway(decider(gone, ", when-down: " + whenDown));
                 WireClient client = gateway.client()) {
             gone.stopListening();
             assertThat(client.get("/").status()).as("gone").isEqualTo(status);
+            client.get("/");
+            assertThat(log.lines())
+                    .containsExactly(
+                            "The forward-auth server " + gone.address() + " gave no decision: the connection failed");
+        }
+    }
+
+    /** An exchange waits for 5 s unless a policy asks for more, and would then respond with 503. */
+    @Test
+    void aLongTimeoutHoldsAlsoAfterAnotherCredentialHasWaited() {
+        try (TestBackend silent = TestBackend.playing(TestBackend.Connection::waitForTheEnd);
+                TestGateway alone = gateway(decider(silent, ", timeout: 7s, when-down: allow"));
+                TestGateway second = gateway("all-of: [{ " + decider(backend, "") + " }, { "
+                        + decider(silent, ", timeout: 7s, when-down: allow") + " }]");
+                WireClient one = alone.client();
+                WireClient two = second.client()) {
+            one.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
+            assertThat(two.get("/").status()).isEqualTo(200);
+            assertThat(one.answer().status()).isEqualTo(200);
         }
     }
 

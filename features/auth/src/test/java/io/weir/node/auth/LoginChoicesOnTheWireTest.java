@@ -107,7 +107,8 @@ class LoginChoicesOnTheWireTest {
     void aLoginBeforeADeciderBeginsWithoutAskingIt() {
         try (TestBackend decider = TestBackend.answering(any -> "HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = gateway(
-                        "any-of: [OIDC, { forward-auth: { url: \"http://" + decider.address() + "/\" } }]", "")) {
+                        "any-of: [OIDC, { forward-auth: { url: \"http://" + decider.address() + "/\", timeout: 1m } }]",
+                        "")) {
             assertThat(browser.visit(url(gateway, "/x")).statusCode()).isEqualTo(200);
             assertThat(decider.requests()).isEmpty();
             assertThat(new TestBrowser().script(url(gateway, "/x")).statusCode())

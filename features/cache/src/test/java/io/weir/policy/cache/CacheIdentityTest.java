@@ -82,7 +82,7 @@ final class CacheIdentityTest {
                         document(
                                 backend,
                                 "forward-auth: { url: \"http://" + decider.address()
-                                        + "/\", copy-response-headers: [X-User] }",
+                                        + "/\", copy-response-headers: [X-User], timeout: 1m }",
                                 ""));
                 WireClient client = gateway.client()) {
             WireMessage ann = client.get("/me", "Cookie: ann\r\n");
