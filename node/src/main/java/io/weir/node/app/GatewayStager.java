@@ -13,11 +13,13 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.support.WatchedFiles;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,17 +88,20 @@ final class GatewayStager implements Stager {
 
     private void reloadChanged() {
         List<Path> changed = files.poll();
-        if (!changed.isEmpty()) {
-            unused = changed;
-        } else if (unused.isEmpty() || ++polls % POLLS_PER_RETRY != 0) {
+        if (changed.isEmpty() && (unused.isEmpty() || ++polls % POLLS_PER_RETRY != 0)) {
             return;
         }
+        List<Path> due =
+                Stream.concat(unused.stream(), changed.stream()).distinct().toList();
         Snapshot live = snapshots.current();
         try {
-            snapshots.replace(compiler.compile(live.revision(), live.documentHash(), live.document()));
-            LOG.info("files of revision {} were read again: {}", live.revision(), unused);
+            // The new contents may name further files.
+            snapshots.replace(
+                    files.recording(() -> compiler.compile(live.revision(), live.documentHash(), live.document())));
+            LOG.info("files of revision {} were read again: {}", live.revision(), due);
             unused = List.of();
         } catch (RuntimeException e) {
+            unused = due;
             if (!changed.isEmpty()) {
                 LOG.warn(
                         "changed files {} cannot be used, and the previous contents stay in use: {}",
@@ -104,6 +109,14 @@ final class GatewayStager implements Stager {
                         e.getMessage());
             }
         }
+    }
+
+    /** For {@code weir status}. The reason may quote a file, so only the log has it. */
+    Optional<String> warning() {
+        return Optional.of(unused)
+                .filter(paths -> !paths.isEmpty())
+                .map(paths -> "the changed files " + paths
+                        + " cannot be used, and their previous contents stay in use; the log has the reason");
     }
 
     /** Frees the ports of what is staged, and stages nothing more, because the data plane outlives this stager. Blocks. */

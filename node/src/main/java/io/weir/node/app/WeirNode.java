@@ -401,6 +401,7 @@ final class WeirNode implements RejoinLoop.Node {
                 new GatewayStager(certificates, node::checkRevision, compiler, dataPlane, snapshots, blocking);
         StoredConsumers stored = node.get(StoredConsumers.class);
         watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
+        node.addWarning(stager::warning);
         forgetRemoved(own, stored);
         own.beforeLeaving("drain", () -> {
             control.beforeDrain();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that change under running nodes: lists, the configuration file and the access log. */
+/** Files that change under running nodes: lists, rules, the configuration file and the access log. */
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
 class ProcessFilesTest {
@@ -68,6 +68,32 @@ class ProcessFilesTest {
             awaitLog(cluster, 1, file + " differs from the stored revision 3");
             assertThat(body(cluster, 1)).isEqualTo("third");
         }
+    }
+
+    @Test
+    void aFileThatAnotherBeginsToNameIsWatchedAndTheStatusReportsItsMistakes() throws IOException {
+        Path rules = Files.writeString(folder.resolve("rules.conf"), "SecAction \"id:1,phase:1,pass,nolog\"\n");
+        Path included =
+                Files.writeString(folder.resolve("included.conf"), "SecAction \"id:2,phase:1,deny,status:403\"\n");
+        String document = DOCUMENT.replace("address: { deny:", "waf: { workers: 1, rules:")
+                .replace("deny.txt", "rules.conf");
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 1, document)) {
+            Files.writeString(rules, "Include included.conf\n");
+            Await.until(() -> "a denial", () -> body(cluster, 0).contains("\"status\":403"));
+
+            Files.writeString(included, "SecMistake\n");
+            Await.until(() -> status(cluster), () -> status(cluster).contains("included.conf] cannot be used"));
+            assertThat(status(cluster)).doesNotContain("SecMistake");
+            assertThat(body(cluster, 0)).contains("\"status\":403");
+
+            Files.writeString(included, "SecAction \"id:2,phase:1,pass,nolog\"\n");
+            Await.until(() -> status(cluster), () -> !status(cluster).contains("cannot be used"));
+            Await.until(() -> "the new rule", () -> body(cluster, 0).equals("first"));
+        }
+    }
+
+    private static String status(ProcessCluster cluster) {
+        return cluster.get(0, "/v1/status");
     }
 
     private static String body(ProcessCluster cluster, int node) {
