@@ -298,6 +298,7 @@ public final class Exchange {
         enter(Phase.DECIDE);
         if (current) {
             snapshot = loop.snapshots().current();
+            useDatabases();
             decideBySnapshot(terms);
         } else {
             respondWithProblem(DataPlaneProblems.OUT_OF_DATE);
@@ -310,7 +311,6 @@ public final class Exchange {
     }
 
     private void decideBySnapshot(ListenerState.Settings terms) {
-        useDatabases(); // a request that has waited has another snapshot now
         if (terms.internalRoute() != null) {
             serveInternal(terms.internalRoute());
             return;
