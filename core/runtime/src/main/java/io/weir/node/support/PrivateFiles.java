@@ -1,7 +1,9 @@
 package io.weir.node.support;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,10 +99,7 @@ public final class PrivateFiles {
     public static void replace(Path file, Content content) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try {
-            try (FileChannel channel = FileChannel.open(
-                    fresh,
-                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
-                    attributes(fresh))) {
+            try (FileChannel channel = create(fresh)) {
                 content.writeTo(channel);
                 channel.force(true);
             }
@@ -110,6 +110,22 @@ public final class PrivateFiles {
             }
         }
         syncFolderOf(file);
+    }
+
+    /** Writes and syncs a file that the caller verifies and then renames. Creates its directory. */
+    public static void copy(InputStream content, Path file) throws IOException {
+        createFolder(Objects.requireNonNull(file.getParent()));
+        try (FileChannel channel = create(file)) {
+            content.transferTo(Channels.newOutputStream(channel));
+            channel.force(true);
+        }
+    }
+
+    private static FileChannel create(Path file) throws IOException {
+        return FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                attributes(file));
     }
 
     /** Makes the name of a new file survive a power failure. */

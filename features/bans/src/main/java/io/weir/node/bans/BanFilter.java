@@ -9,13 +9,11 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.RuleMatches;
 import io.weir.node.state.decide.AddressSet;
-import io.weir.node.state.decide.AddressSet.IpNetwork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.Problem;
 import java.util.BitSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,18 +38,12 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
         this.policy = policy;
         this.bans = bans;
         this.proxies = proxies;
-        allowed = addresses(policy.allow());
+        allowed = AddressSet.parse(policy.allow());
         allowedConsumers = Set.copyOf(policy.allowConsumers());
         words = Set.copyOf(policy.on());
         countsAttacks = words.contains(BanPolicy.WAF);
         statuses.set(400, 500, words.contains(BanPolicy.CLIENT_ERRORS));
         words.stream().filter(word -> word.matches("\\d+")).forEach(word -> statuses.set(Integer.parseInt(word)));
-    }
-
-    static AddressSet addresses(List<String> networks) {
-        return new AddressSet(networks.stream()
-                .flatMap(network -> IpNetwork.parse(network).stream())
-                .toList());
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.weir.node.bans.decide.BanKey;
 import io.weir.node.bans.decide.Prefix;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.state.decide.AddressSet;
 import io.weir.node.support.RecordTexts;
 import io.weir.protocol.admin.BansReport;
 import io.weir.protocol.http.value.IpAddress;
@@ -153,7 +154,7 @@ final class BanResource implements AdminExtension {
             throw conflict("Admins can add up to " + MAX_MANUAL + " bans. An address policy takes longer lists.");
         }
         address.map(IpAddress::parse).ifPresent(one -> document().listeners().stream()
-                .filter(listener -> BanFilter.addresses(listener.trusted()).contains(one))
+                .filter(listener -> AddressSet.parse(listener.trusted()).contains(one))
                 .forEach(listener -> warnings.add("The ban does not hold on the listener " + listener.name()
                         + ", which trusts this address as a proxy.")));
         consumer.filter(name -> !stored.has(name)
@@ -189,7 +190,7 @@ final class BanResource implements AdminExtension {
     private Optional<String> exemption(BanPolicy policy, String client) {
         byte[] address = policy.byConsumer() ? null : IpAddress.parse(client);
         if (policy.allowConsumers().contains(client)
-                || address != null && BanFilter.addresses(policy.allow()).contains(address)) {
+                || address != null && AddressSet.parse(policy.allow()).contains(address)) {
             return Optional.of("The policy " + policy.name() + " allows " + client + ".");
         }
         List<Listener> all = document().listeners();
@@ -197,7 +198,7 @@ final class BanResource implements AdminExtension {
                 .filter(listener -> listener.policies().contains(policy.name()))
                 .toList();
         boolean trusted = address != null
-                && (own.isEmpty() ? all : own).stream().allMatch(listener -> BanFilter.addresses(listener.trusted())
+                && (own.isEmpty() ? all : own).stream().allMatch(listener -> AddressSet.parse(listener.trusted())
                         .contains(address));
         return trusted
                 ? Optional.of("The policy " + policy.name() + " does not ban the trusted proxy " + client + ".")

@@ -51,8 +51,8 @@ public final class BansModule implements NodeModule {
             return;
         }
         Map<String, AddressSet> proxies = config.listeners().stream()
-                .collect(Collectors.toUnmodifiableMap(
-                        Listener::name, listener -> BanFilter.addresses(listener.trusted())));
+                .collect(
+                        Collectors.toUnmodifiableMap(Listener::name, listener -> AddressSet.parse(listener.trusted())));
         // A listener and a route share the filter of a policy, so that a request counts once.
         Map<String, BanFilter> made = new HashMap<>();
         Function<BanPolicy, BanFilter> filterOf = policy -> made.computeIfAbsent(

@@ -6,7 +6,6 @@ import io.weir.node.state.FileSource;
 import io.weir.node.support.PrivateFiles;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.ClientLocation;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -82,11 +81,7 @@ final class GeoFile implements DataSource {
 
     private void write(InputStream in, Path partial) {
         try {
-            PrivateFiles.createFolder(Objects.requireNonNull(copy.getParent()));
-            try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
-                in.transferTo(out);
-                out.getFD().sync();
-            }
+            PrivateFiles.copy(in, partial);
         } catch (IOException e) {
             throw notCopied(e);
         }
@@ -124,10 +119,10 @@ final class GeoFile implements DataSource {
         try {
             file.open();
         } catch (StagingException e) {
-            if (purpose != Purpose.DECIDED || !Files.exists(copy)) {
+            if (purpose != Purpose.DECIDED) {
                 throw e;
             }
-            use(GeoDatabase.open(status.name(), copy));
+            use(lastGood().orElseThrow(() -> e));
             status.failed(e.getMessage());
         }
     }

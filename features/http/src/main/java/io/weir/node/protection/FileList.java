@@ -4,15 +4,14 @@ import io.weir.node.state.FileSource;
 import io.weir.node.state.decide.AddressSet;
 import io.weir.node.support.PrivateFiles;
 import io.weir.policy.api.StagingException;
-import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** A list in a file. It may be empty when it is first read, so that another program can fill it later. */
@@ -47,12 +46,8 @@ final class FileList implements AddressList {
             return Optional.empty();
         }
         Path partial = Path.of(copy + ".part");
-        try {
-            PrivateFiles.createFolder(Objects.requireNonNull(copy.getParent()));
-            try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
-                Files.copy(path, out);
-                out.getFD().sync();
-            }
+        try (InputStream in = Files.newInputStream(path)) {
+            PrivateFiles.copy(in, partial);
             return Optional.of(partial);
         } catch (IOException e) {
             return Optional.empty();

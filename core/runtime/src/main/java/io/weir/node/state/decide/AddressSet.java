@@ -37,6 +37,12 @@ public final class AddressSet {
         v6.finish();
     }
 
+    /** Leaves out the texts that are no address or network. */
+    public static AddressSet parse(List<String> texts) {
+        return new AddressSet(
+                texts.stream().flatMap(text -> IpNetwork.parse(text).stream()).toList());
+    }
+
     /** Collects networks without keeping an object for each. It builds one set. */
     public static final class Builder {
         private long[] v4 = new long[0];

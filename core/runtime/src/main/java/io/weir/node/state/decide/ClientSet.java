@@ -14,9 +14,7 @@ public final class ClientSet {
 
     /** @param entries networks, {@code country:CODE} and {@code asn:NUMBER}; others are left out */
     public ClientSet(List<String> entries) {
-        networks = new AddressSet(entries.stream()
-                .flatMap(text -> AddressSet.IpNetwork.parse(text).stream())
-                .toList());
+        networks = AddressSet.parse(entries);
         countries = values(entries, Geo.Attribute.COUNTRY);
         systems = values(entries, Geo.Attribute.ASN);
     }
