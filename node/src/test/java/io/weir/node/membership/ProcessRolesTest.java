@@ -42,6 +42,11 @@ class ProcessRolesTest {
     @SuppressWarnings("NullAway.Init")
     private ProcessCluster cluster;
 
+    /** The successor of the first node. It depends on which of the others has joined first. */
+    private int core;
+
+    private int edge;
+
     @TempDir
     private Path folder;
 
@@ -97,49 +102,59 @@ class ProcessRolesTest {
     }
 
     private void theOnlyCoreNodeHandsOverWhenItStops() throws IOException {
-        try (KeepAliveClient kept = client(1)) {
-            assertThat(kept.get("/limit", "X-Client: a\r\n").status()).isEqualTo(200);
+        try (KeepAliveClient one = client(1);
+                KeepAliveClient two = client(2)) {
+            for (KeepAliveClient kept : List.of(one, two)) {
+                assertThat(kept.get("/limit", "X-Client: a\r\n").status()).isEqualTo(200);
+            }
 
             cluster.node(0).terminate();
 
-            awaitRoles(1, "node-1 core, node-2 edge");
-            assertThat(kept.get("/limit", "X-Client: a\r\n").status()).isEqualTo(200);
+            Await.until(() -> "a successor in " + roles(1), () -> {
+                core = roles(1).contains("node-1 core") ? 1 : 2;
+                return roles(core).equals(rolesAfterHandover());
+            });
+            edge = core == 1 ? 2 : 1;
+            assertThat((core == 1 ? one : two).get("/limit", "X-Client: a\r\n").status())
+                    .isEqualTo(200);
         }
         Await.until(
                 () -> "a change",
-                () -> cluster.tryPut(1, DOCUMENT.replace("@CHANGE@", "after")).statusCode() == 200);
-        assertThat(json(1, "/v1/cluster").path("voters").findValuesAsText("name"))
-                .containsExactly("node-1");
-        assertThat(json(1, "/v1/usage?route=counted").at("/total/requests").asInt())
+                () -> cluster.tryPut(core, DOCUMENT.replace("@CHANGE@", "after"))
+                                .statusCode()
+                        == 200);
+        assertThat(json(core, "/v1/cluster").path("voters").findValuesAsText("name"))
+                .containsExactly("node-" + core);
+        assertThat(json(core, "/v1/usage?route=counted").at("/total/requests").asInt())
                 .isEqualTo(REQUESTS);
     }
 
     private void aNodeFindsTheClusterWithoutItsSeed() {
-        cluster.node(2).terminate();
-        cluster.startAgain(2);
-        awaitRoles(2, "node-1 core, node-2 edge");
+        cluster.node(edge).terminate();
+        cluster.startAgain(edge);
+        awaitRoles(edge, rolesAfterHandover());
     }
 
     private void theFormerCoreNodeReturnsAsAnEdgeNode() {
         cluster.startAgain(0);
-        awaitRoles(0, "node-0 edge, node-1 core, node-2 edge");
+        awaitRoles(0, "node-0 edge, " + rolesAfterHandover());
         assertThat(get(0, "/change").body()).isEqualTo("after");
     }
 
     private void anEdgeNodeAdmitsAnEmptyNode() throws IOException {
-        cluster.node(2).terminate();
-        Files.move(folder.resolve("node-2"), folder.resolve("lost"));
-        cluster.startAgain(2);
-        awaitRoles(2, "node-0 edge, node-1 core, node-2 edge");
+        cluster.node(edge).terminate();
+        Files.move(folder.resolve("node-" + edge), folder.resolve("lost"));
+        cluster.startAgain(edge);
+        awaitRoles(edge, "node-0 edge, " + rolesAfterHandover());
     }
 
     private void aSeedThatWasAnEdgeNodeFoundsNoSecondCluster() {
-        List.of(2, 0, 1).forEach(node -> cluster.node(node).close());
+        List.of(edge, 0, core).forEach(node -> cluster.node(node).close());
         cluster.startUnready(0);
         Await.until(() -> "it waits", () -> cluster.readiness(0).contains("has not joined"));
-        cluster.startAgain(1);
+        cluster.startAgain(core);
         cluster.awaitReady(0);
-        awaitRoles(0, "node-0 edge, node-1 core");
+        awaitRoles(0, "node-0 edge, node-" + core + " core");
         assertThat(get(0, "/change").body()).isEqualTo("after");
     }
 
@@ -148,8 +163,12 @@ class ProcessRolesTest {
         Files.move(folder.resolve("node-0"), folder.resolve("lost-too"));
         cluster.set("weir.cluster.discovery.form-after=10m");
         cluster.startAgain(0);
-        awaitRoles(0, "node-0 edge, node-1 core");
+        awaitRoles(0, "node-0 edge, node-" + core + " core");
         assertThat(get(0, "/change").body()).isEqualTo("after");
+    }
+
+    private String rolesAfterHandover() {
+        return core == 1 ? "node-1 core, node-2 edge" : "node-1 edge, node-2 core";
     }
 
     private void awaitRoles(int node, String expected) {
