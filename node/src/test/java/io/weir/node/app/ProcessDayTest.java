@@ -190,7 +190,8 @@ class ProcessDayTest {
         cluster.startUnready(0);
         Await.until(() -> "it names the file that it needs", () -> cluster.readiness(0)
                 .contains("site/server.pem"));
-        assertThat(log(cluster, 0)).contains("certificate site: ");
+        Await.until(
+                () -> "the reason in " + log(cluster, 0), () -> log(cluster, 0).contains("certificate site: "));
         Files.move(hidden, chain);
         cluster.awaitReady(0);
         change(cluster, 0);

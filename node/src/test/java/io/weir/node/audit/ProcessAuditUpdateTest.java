@@ -49,6 +49,9 @@ class ProcessAuditUpdateTest {
             change(cluster, 0, "before");
             cluster.update(0);
             change(cluster, 0, "between");
+            // A node lists an entry a moment after a majority has stored it.
+            Await.until(
+                    () -> "an entry for each change", () -> entries(cluster, 0).size() >= 2 * AuditStore.MIN_BATCH);
             Await.until(
                     () -> "the old node lists all", () -> entries(cluster, 1).equals(entries(cluster, 0)));
             entries = entries(cluster, 1);

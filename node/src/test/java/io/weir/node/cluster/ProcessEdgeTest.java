@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,11 +172,10 @@ class ProcessEdgeTest {
                             () -> presents(node, host, pebble));
                 }
             }
-            assertThat(json(cluster.get(EDGE, "/v1/certificates/one"))
-                            .path("order")
-                            .path("state")
-                            .asText())
-                    .isEqualTo("held");
+            // The end of an order is recorded after its certificate is stored.
+            Supplier<String> report = () -> cluster.get(EDGE, "/v1/certificates/one");
+            Await.until(
+                    report, () -> json(report.get()).at("/order/state").asText().equals("held"));
         }
     }
 

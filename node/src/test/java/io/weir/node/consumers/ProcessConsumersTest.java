@@ -117,7 +117,8 @@ class ProcessConsumersTest {
         assertThat(get(EDGE, "/seats", "X-Key: acme").status()).isEqualTo(403);
         change("PATCH", "acme", "{\"disabled\": true}");
         assertThat(credentials).allSatisfy(one -> assertThat(who(CORE, one)).isEqualTo("401"));
-        assertThat(cluster.get(CORE, "/v1/audit")).contains("consumer acme: changed disabled");
+        Await.until(() -> cluster.get(CORE, "/v1/audit"), () -> cluster.get(CORE, "/v1/audit")
+                .contains("consumer acme: changed disabled"));
         assertThat(cluster.get(CORE, "/v1/config/parts")).contains("\"revision\":1");
     }
 

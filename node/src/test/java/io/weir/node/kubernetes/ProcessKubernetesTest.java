@@ -247,7 +247,10 @@ class ProcessKubernetesTest {
             route("later");
             awaitStatus("httproutes/later", "Accepted=True");
             assertThat(api.get(cart)).isEqualTo(written);
-            assertThat(cluster.get(0, "/v1/config/revisions")).contains("HTTPRoute shop/later");
+            // The controller may run on another node, and writes the status without waiting for a slow one.
+            Await.until(
+                    () -> "a revision for the route: " + cluster.get(0, "/v1/config/revisions"),
+                    () -> cluster.get(0, "/v1/config/revisions").contains("HTTPRoute shop/later"));
         }
 
         private void aRenewedSecretIsServedAndIsInNoRevisionOrLog() throws IOException {

@@ -54,7 +54,8 @@ class ProcessAcmeTest {
                     () -> order(cluster).path("state").asText().equals("held"));
             Await.until(() -> "it is shown", () -> shows(cluster, pebble));
             X509Certificate issued = shown(cluster, pebble);
-            assertThat(cluster.get(0, "/metrics")).contains("weir_acme_orders_total{outcome=\"issued\"} 1.0");
+            Await.until(() -> "the order is counted", () -> cluster.get(0, "/metrics")
+                    .contains("weir_acme_orders_total{outcome=\"issued\"} 1.0"));
             cluster.node(0).kill();
             cluster.startAll();
             assertThat(shown(cluster, pebble)).isEqualTo(issued);
