@@ -312,8 +312,8 @@ class DecidersOnTheWireTest {
     void aLongTimeoutHoldsAlsoAfterAnotherCredentialHasWaited() {
         try (TestBackend silent = TestBackend.playing(TestBackend.Connection::waitForTheEnd);
                 TestGateway alone = gateway(decider(silent, ", timeout: 7s, when-down: allow"));
-                TestGateway second = gateway("all-of: [{ " + decider(backend, "") + " }, { "
-                        + decider(silent, ", timeout: 7s, when-down: allow") + " }]");
+                TestGateway second = gateway("all-of: [{ " + decider(silent, ", timeout: 100ms, when-down: allow")
+                        + " }, { " + decider(silent, ", timeout: 7s, when-down: allow") + " }]");
                 WireClient one = alone.client();
                 WireClient two = second.client()) {
             one.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
