@@ -35,7 +35,7 @@ public enum TestKind {
         }
     }
 
-    private String tag() {
+    public String tag() {
         return name().toLowerCase(Locale.ROOT);
     }
 

@@ -1,0 +1,71 @@
+package io.weir.node.suite;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link Worker} as the suite sees it. It starts with the first class, and again after a class has ended its JVM. */
+final class WorkerProcess implements AutoCloseable {
+    private final ProcessBuilder command;
+    private volatile @Nullable Process process;
+
+    /** @param flags for its JVM, after those of this one */
+    WorkerProcess(List<String> flags, Path reports, List<String> excludedTags) {
+        List<String> words = new ArrayList<>();
+        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        words.addAll(flags);
+        words.addAll(List.of("-cp", System.getProperty("java.class.path"), Worker.class.getName(), reports.toString()));
+        words.addAll(excludedTags);
+        command = new ProcessBuilder(words).redirectErrorStream(true);
+    }
+
+    ClassResult run(String name) throws IOException {
+        Process running = process;
+        if (running == null) {
+            running = command.start();
+            process = running;
+        }
+        new PrintStream(running.getOutputStream(), true, UTF_8).println(name);
+        BufferedReader output = running.inputReader(UTF_8);
+        StringBuilder other = new StringBuilder();
+        for (String line = output.readLine(); line != null; line = output.readLine()) {
+            if (line.startsWith(Worker.RESULT)) {
+                return new ObjectMapper().readValue(line.substring(Worker.RESULT.length()), ClassResult.class);
+            }
+            other.append("\n    ").append(line);
+        }
+        process = null;
+        String failure =
+                name + ": its JVM ended with status " + running.onExit().join().exitValue() + other;
+        return new ClassResult(name, 0, 0, 0, List.of(), List.of(failure));
+    }
+
+    /** The JVMs that its tests have started, and that run now. */
+    List<Long> jvms() {
+        Process running = process;
+        return running == null
+                ? List.of()
+                : running.descendants()
+                        .filter(child -> child.info().command().orElse("").matches(".*/(java|javac|jcmd)"))
+                        .map(ProcessHandle::pid)
+                        .toList();
+    }
+
+    @Override
+    public void close() throws IOException {
+        Process running = process;
+        if (running != null) {
+            running.getOutputStream().close();
+            running.onExit().join();
+        }
+    }
+}
