@@ -9,6 +9,7 @@ import io.weir.node.configuration.StartFile;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.support.EssentialThreads;
 import io.weir.node.support.Failures;
+import io.weir.node.support.NodeEnvironment;
 import io.weir.node.telemetry.Logging;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -72,7 +73,7 @@ final class NodeCommand implements Callable<Integer> {
                         .info("plugin {}", plugin));
             }
             Optional<Configuration> document = StartFile.initial(settings);
-            NodeProcess node = new NodeProcess(settings, document, formCluster);
+            NodeProcess node = new NodeProcess(settings, document, formCluster, NodeEnvironment.ofProcess());
             onTermination(node::stop);
             handleSignal("USR1", node::reopenLogs);
             if (!hasTerminal()) { // at a terminal, HUP means that it was closed

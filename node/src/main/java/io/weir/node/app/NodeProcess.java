@@ -19,6 +19,7 @@ import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.NodeEnvironment;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.telemetry.Telemetry;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class NodeProcess {
     private static final int MAX_LOOP_STOP_SECONDS = 10;
 
     final NodeSettings settings;
-    final NodeScope scope = new NodeScope();
+    final NodeScope scope;
     final long startedNanos = System.nanoTime();
     final EndpointStatuses statuses = new EndpointStatuses();
 
@@ -54,8 +55,7 @@ final class NodeProcess {
     private final Optional<Configuration> document;
     private final boolean forced;
     private final RejoinLoop incarnations;
-    private final OnDemandTask holding = new OnDemandTask(
-            "rejoin-hold", HOLD_INTERVAL, scope.mailbox("weir-rejoin").scheduler(), this::timeOutHeld);
+    private final OnDemandTask holding;
 
     private volatile @Nullable Telemetry telemetry;
     private volatile @Nullable DataPlane dataPlane;
@@ -65,11 +65,14 @@ final class NodeProcess {
 
     /** @param document proposed when the cluster has none */
     NodeProcess(NodeSettings settings, Optional<Configuration> document) {
-        this(settings, document, false);
+        this(settings, document, false, NodeEnvironment.ofProcess());
     }
 
     /** @param forced {@code --form-cluster} */
-    NodeProcess(NodeSettings settings, Optional<Configuration> document, boolean forced) {
+    NodeProcess(NodeSettings settings, Optional<Configuration> document, boolean forced, NodeEnvironment environment) {
+        scope = new NodeScope(environment);
+        holding = new OnDemandTask(
+                "rejoin-hold", HOLD_INTERVAL, scope.mailbox("weir-rejoin").scheduler(), this::timeOutHeld);
         this.settings = settings;
         this.document = document;
         this.forced = forced;

@@ -546,18 +546,18 @@ final class WeirNode implements RejoinLoop.Node {
                         settings.name(),
                         seconds);
                 LOG.debug("threads that had not finished:{}\n{}", BusyThreads.dump(), own.actors());
-                Runtime.getRuntime().halt(REMOVED_BY_OTHERS);
+                halt(REMOVED_BY_OTHERS);
             }
         });
         return CompletableFuture.completedFuture(Done.getInstance());
     }
 
-    private static void leave(Membership own) {
+    private void leave(Membership own) {
         LOG.info("stopping: finishing requests in flight, leaving the cluster");
         own.leave().whenComplete((left, late) -> {
             if (late != null) {
                 LOG.error("leaving the cluster took too long", late);
-                Runtime.getRuntime().halt(1);
+                halt(1);
             }
             own.whenEnded()
                     .toCompletableFuture()
@@ -568,11 +568,15 @@ final class WeirNode implements RejoinLoop.Node {
     }
 
     /** All work that other nodes rely on is done, so a stuck actor or stream must not prevent exit. */
-    private static Done forceStop(Membership own) {
+    private Done forceStop(Membership own) {
         LOG.info("stopped; some threads had not finished after {} s, which is harmless", LAST_GRACE_SECONDS);
         LOG.debug("threads that had not finished:{}\n{}", BusyThreads.dump(), own.actors());
-        Runtime.getRuntime().halt(0);
+        halt(0);
         return Done.getInstance();
+    }
+
+    private void halt(int status) {
+        process.scope.environment().halt().accept(status);
     }
 
     private int exitStatus() {

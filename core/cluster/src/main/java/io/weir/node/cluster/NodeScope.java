@@ -1,6 +1,8 @@
 package io.weir.node.cluster;
 
 import io.weir.node.support.Mailbox;
+import io.weir.node.support.NodeClock;
+import io.weir.node.support.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,10 +33,19 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     private static final ExtensionId<NodeScope> ID = new ExtensionId<>() {
         @Override
         public NodeScope createExtension(ActorSystem<?> system) {
-            return system.settings().setup().get(NodeScope.class).orElseGet(() -> only(system));
+            NodeScope scope = system.settings()
+                    .setup()
+                    .get(NodeScope.class)
+                    .orElseGet(() -> forOneSystem(NodeEnvironment.ofProcess()));
+            if (scope.hasOneSystem) {
+                scope.current = system;
+                system.getWhenTerminated().thenRun(() -> scope.mailboxes.forEach(Mailbox::stop));
+            }
+            return scope;
         }
     };
 
+    private final NodeEnvironment environment;
     private final Map<Class<?>, Object> kept = new HashMap<>();
     private final List<Consumer<ActorSystem<?>>> listeners = new ArrayList<>();
     private final List<Mailbox> mailboxes = new CopyOnWriteArrayList<>();
@@ -43,6 +54,10 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     private volatile boolean rejoining;
     private volatile boolean rejoined;
     private volatile boolean hasOneSystem;
+
+    public NodeScope(NodeEnvironment environment) {
+        this.environment = environment;
+    }
 
     public interface Factory<T, E extends Exception> {
         T create() throws E;
@@ -53,12 +68,23 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
         return system.registerExtension(ID);
     }
 
-    private static NodeScope only(ActorSystem<?> system) {
-        NodeScope scope = new NodeScope();
-        scope.current = system;
+    /** A scope that ends with the actor system that has it in its setup. */
+    public static NodeScope forOneSystem(NodeEnvironment environment) {
+        NodeScope scope = new NodeScope(environment);
         scope.hasOneSystem = true;
-        system.getWhenTerminated().thenRun(() -> scope.mailboxes.forEach(Mailbox::stop));
         return scope;
+    }
+
+    public static NodeClock clock(ActorSystem<?> system) {
+        return of(system).clock();
+    }
+
+    public NodeClock clock() {
+        return environment.clock();
+    }
+
+    public NodeEnvironment environment() {
+        return environment;
     }
 
     /** The service of this type. Only the first call creates it. */

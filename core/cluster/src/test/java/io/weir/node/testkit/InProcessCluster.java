@@ -12,9 +12,11 @@ import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Release;
 import io.weir.node.log.Removal;
 import io.weir.node.membership.Founding;
+import io.weir.node.support.NodeEnvironment;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
@@ -63,6 +67,9 @@ public final class InProcessCluster implements AutoCloseable {
     private static final Duration EARLIEST_REMOVAL = Duration.ofMillis(4_500);
 
     private static final Duration NOTICED_AFTER = Duration.ofMillis(500);
+
+    /** Of all members. */
+    public final TestClock clock = new TestClock();
 
     private final Path directory;
     private final List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -198,7 +205,7 @@ public final class InProcessCluster implements AutoCloseable {
         roles.addAll(List.of(Members.EDGE_ROLE, Members.NAME_ROLE + "edge-" + edges.size()));
         Config config = ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles))
                 .withFallback(config(100 + edges.size(), ""));
-        ActorSystem<Void> edge = ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
+        ActorSystem<Void> edge = create(config);
         edges.add(edge);
         ClusterLog.get(edge);
         beforeJoining.accept(edge);
@@ -207,8 +214,7 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     private void join(int index, String settings) {
-        ActorSystem<Void> system =
-                ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config(index, settings));
+        ActorSystem<Void> system = create(config(index, settings));
         systems.add(system);
         Address address = system.address();
         ScriptedFailureDetector.started(address);
@@ -227,6 +233,14 @@ public final class InProcessCluster implements AutoCloseable {
         Cluster.get(system)
                 .manager()
                 .tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
+    }
+
+    private ActorSystem<Void> create(Config config) {
+        NodeScope scope = NodeScope.forOneSystem(new NodeEnvironment(clock, Map.of(), status -> {}));
+        return ActorSystem.create(
+                Behaviors.empty(),
+                ControlPlaneConfig.SYSTEM_NAME,
+                ActorSystemSetup.create(BootstrapSetup.create(config), scope));
     }
 
     private Config config(int index, String settings) {

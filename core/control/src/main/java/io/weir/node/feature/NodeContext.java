@@ -3,6 +3,7 @@ package io.weir.node.feature;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.membership.Membership;
 import io.weir.node.state.ExchangeObservers;
 import io.weir.node.state.LocalSecrets;
@@ -11,6 +12,7 @@ import io.weir.node.state.NodeServices;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.NodeClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +71,10 @@ public final class NodeContext {
         return membership.system();
     }
 
+    public NodeClock clock() {
+        return NodeScope.clock(system());
+    }
+
     public Executor blocking() {
         return system().dispatchers().lookup(DispatcherSelector.blocking());
     }
@@ -91,7 +97,9 @@ public final class NodeContext {
 
     /** Reads files and the environment of this machine, and nothing of the cluster. */
     public LocalSecrets localSecrets() {
-        return new LocalSecrets(LocalSecrets.folder(settings), System.getenv());
+        return new LocalSecrets(
+                LocalSecrets.folder(settings),
+                NodeScope.of(system()).environment().variables());
     }
 
     public NodeServices services() {

@@ -2,6 +2,7 @@ package io.weir.node.certificates;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.certificates.acme.AcmeOrders;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
@@ -41,7 +42,10 @@ public record CertificateWiring(
     public static CertificateWiring start(
             NodeSettings settings, Sealer sealing, Secrets ofCluster, ActorSystem<?> system) {
         InstantSource clock = InstantSource.system();
-        LocalSecrets secrets = new LocalSecrets(LocalSecrets.folder(settings), System.getenv(), ofCluster);
+        LocalSecrets secrets = new LocalSecrets(
+                LocalSecrets.folder(settings),
+                NodeScope.of(system).environment().variables(),
+                ofCluster);
         Vault vault = ClusterVault.start(system, sealing);
         ClusterCertificateStore kept = new ClusterCertificateStore(vault, clock);
         AcmeChallenges challenges = ClusterChallenges.start(system, sealing, clock);

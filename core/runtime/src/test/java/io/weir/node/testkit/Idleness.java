@@ -1,0 +1,105 @@
+package io.weir.node.testkit;
+
+import io.weir.policy.api.testkit.Await;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Tells whether this JVM has had nothing to do: none of its threads ran, waited for a processor, or waited for the disk. That takes longer
+ * to happen on a busy machine, but it never happens while work is left. It is only watched while somebody asks.
+ */
+public final class Idleness {
+    /** Together they cover 300 ms, which is longer than the delays by which nodes batch their messages. */
+    private static final int SAMPLES = 12;
+
+    private static final long SAMPLE_MILLIS = 25;
+
+    /** Longer than the interval of whatever polls a deadline. */
+    private static final long WATCH_NANOS = 1_000_000_000L;
+
+    /** A JVM under full load is never idle, and its waits have to end too. */
+    private static final long MAX_WAIT_NANOS = 45_000_000_000L;
+
+    private static final File THREADS = new File("/proc/self/task");
+    private static final Semaphore ASKED = new Semaphore(0);
+
+    /** The time of the earliest among the latest idle samples. */
+    private static volatile long sinceNanos = System.nanoTime() - MAX_WAIT_NANOS;
+
+    static {
+        Thread watcher = new Thread(null, Idleness::watch, "test-idleness", 0, false);
+        watcher.setDaemon(true);
+        watcher.start();
+    }
+
+    private Idleness() {}
+
+    /** Whether the JVM has been idle for long enough during this latest period. Never blocks. */
+    public static boolean isSeenWithin(long nanos) {
+        boolean seen = nanos > MAX_WAIT_NANOS || System.nanoTime() - sinceNanos <= nanos;
+        if (!seen && ASKED.availablePermits() == 0) {
+            ASKED.release();
+        }
+        return seen;
+    }
+
+    private static void watch() {
+        String self = ownThread();
+        Deque<Long> idle = new ArrayDeque<>();
+        while (true) {
+            ASKED.acquireUninterruptibly();
+            for (long start = System.nanoTime(); System.nanoTime() - start < WATCH_NANOS; ) {
+                long now = System.nanoTime();
+                if (isIdle(self)) {
+                    idle.add(now);
+                }
+                if (idle.size() == SAMPLES) {
+                    sinceNanos = idle.remove();
+                }
+                Await.sleep(SAMPLE_MILLIS);
+            }
+        }
+    }
+
+    private static String ownThread() {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/thread-self"))
+                    .getFileName()
+                    .toString();
+        } catch (IOException notLinux) {
+            return "";
+        }
+    }
+
+    /** Without {@code /proc}, the JVM always counts as idle. */
+    private static boolean isIdle(String self) {
+        String[] threads = THREADS.list();
+        byte[] stat = new byte[48];
+        for (int i = 0; threads != null && i < threads.length; i++) {
+            if (!threads[i].equals(self) && isBusy(threads[i], stat)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The file begins with {@code PID (NAME) STATE}. */
+    private static boolean isBusy(String thread, byte[] stat) {
+        try (FileInputStream file = new FileInputStream(new File(THREADS, thread + "/stat"))) {
+            for (int at = file.read(stat) - 3; at >= 0; at--) {
+                if (stat[at] == ')') {
+                    return stat[at + 2] == 'R' || stat[at + 2] == 'D';
+                }
+            }
+            return false;
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.weir.node.testkit;
+
+import io.weir.node.support.NodeClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The clock of nodes in tests. It runs with the system's clocks, and the test can advance it or set its date.
+ *
+ * <p>No deadline is missed because the machine is slow. It is only missed when its time is over, and this JVM has then had {@link Idleness
+ * nothing to do} for a while. So a node that works always replies in time, and the wait for one that is gone still ends.
+ */
+public final class TestClock implements NodeClock {
+    /** Longer than a test may take. */
+    public static final Duration OUT_OF_REACH = Duration.ofMinutes(10);
+
+    private static final long POLL_MILLIS = 20;
+    private static final Set<Timer> TIMERS = ConcurrentHashMap.newKeySet();
+    private static final ScheduledExecutorService THREAD = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(null, task, "test-clock", 0, false);
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    static {
+        THREAD.scheduleWithFixedDelay(TestClock::runMissed, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private final AtomicLong aheadNanos = new AtomicLong();
+    private volatile long wallAheadMillis;
+
+    /** Moves the wall clock, the monotonic clock and the deadlines. */
+    public synchronized void advance(Duration time) {
+        aheadNanos.addAndGet(time.toNanos());
+        wallAheadMillis += time.toMillis();
+    }
+
+    /** Sets the wall clock alone, which then runs on. */
+    public synchronized TestClock setTo(Instant now) {
+        wallAheadMillis = now.toEpochMilli() - System.currentTimeMillis();
+        return this;
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.now().plusMillis(wallAheadMillis);
+    }
+
+    @Override
+    public long millis() {
+        return System.currentTimeMillis() + wallAheadMillis;
+    }
+
+    @Override
+    public long nanos() {
+        return System.nanoTime() + aheadNanos.get();
+    }
+
+    @Override
+    public boolean isMissed(long overdueNanos) {
+        return overdueNanos >= 0 && Idleness.isSeenWithin(overdueNanos);
+    }
+
+    @Override
+    public Runnable onDeadline(Duration after, Runnable task) {
+        Timer timer = new Timer(nanos() + after.toNanos(), task);
+        TIMERS.add(timer);
+        return () -> TIMERS.remove(timer);
+    }
+
+    @Override
+    public Duration timeout(Duration usual) {
+        return usual.compareTo(OUT_OF_REACH) < 0 ? OUT_OF_REACH : usual;
+    }
+
+    private static void runMissed() {
+        for (Timer timer : List.copyOf(TIMERS)) {
+            if (timer.isDue() && TIMERS.remove(timer)) {
+                try {
+                    timer.task.run();
+                } catch (RuntimeException e) {
+                    e.printStackTrace(System.err);
+                }
+            }
+        }
+    }
+
+    private final class Timer {
+        private final long dueNanos;
+        private final Runnable task;
+
+        Timer(long dueNanos, Runnable task) {
+            this.dueNanos = dueNanos;
+            this.task = task;
+        }
+
+        boolean isDue() {
+            return isMissed(nanos() - dueNanos);
+        }
+    }
+}
