@@ -241,8 +241,8 @@ public final class NodeSettingsReader {
         }
 
         /** Uses this process's environment and host name. */
-        public static SettingSources ofProcess(Optional<Path> file, List<String> sets) {
-            return new SettingSources(file, sets, System.getenv(), localName());
+        public static SettingSources of(Optional<Path> file, List<String> sets, Map<String, String> environment) {
+            return new SettingSources(file, sets, environment, localName());
         }
 
         private static String localName() {

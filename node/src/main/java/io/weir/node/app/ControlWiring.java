@@ -54,6 +54,7 @@ import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Takes the modules of one {@link WeirNode} through the steps of a {@link NodeModule}, and gives them the control plane. */
@@ -63,6 +64,7 @@ final class ControlWiring {
     private final Membership membership;
     private final ActorSystem<Void> system;
     private final Snapshots snapshots;
+    private final AtomicBoolean closed = new AtomicBoolean();
     final NodeContext node;
     final ClusterRevocations revocations;
 
@@ -169,7 +171,11 @@ final class ControlWiring {
                 dataPlane::servesHttp3);
     }
 
+    /** Only the first call has an effect. */
     void close() {
+        if (closed.getAndSet(true)) {
+            return;
+        }
         for (int i = modules.size() - 1; i >= 0; i--) {
             modules.get(i).close(node);
         }

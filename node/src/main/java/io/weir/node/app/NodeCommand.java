@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -59,11 +60,29 @@ final class NodeCommand implements Callable<Integer> {
         EssentialThreads.endProcessOnFailure();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> LoggerFactory.getLogger(NodeCommand.class)
                 .error("a task of the thread {} failed", thread.getName(), failure));
+        return run(NodeEnvironment.ofProcess(), System.err::println, NodeCommand::handleSignals);
+    }
+
+    private static void handleSignals(NodeProcess node) {
+        onTermination(node::stop);
+        handleSignal("USR1", node::reopenLogs);
+        if (!hasTerminal()) { // at a terminal, HUP means that it was closed
+            handleSignal("HUP", node::reopenLogs);
+        }
+    }
+
+    /**
+     * Runs the node, and leaves the process as it is.
+     *
+     * @param errors gets the reasons why it cannot start
+     * @param beforeStart gets the node if its settings are valid
+     */
+    int run(NodeEnvironment environment, Consumer<String> errors, Consumer<NodeProcess> beforeStart) {
         try {
-            NodeSettings settings =
-                    NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));
+            NodeSettings settings = NodeSettingsReader.read(
+                    SettingSources.of(Optional.ofNullable(config), sets, environment.variables()));
             if (formCluster && settings.role() == NodeSettings.Role.EDGE) {
-                System.err.println(
+                errors.accept(
                         "weir: --form-cluster: an edge node cannot form a cluster (expected weir.node.role = auto or core)");
                 return CALLED_WRONGLY;
             }
@@ -73,21 +92,17 @@ final class NodeCommand implements Callable<Integer> {
                         .info("plugin {}", plugin));
             }
             Optional<Configuration> document = StartFile.initial(settings);
-            NodeProcess node = new NodeProcess(settings, document, formCluster, NodeEnvironment.ofProcess());
-            onTermination(node::stop);
-            handleSignal("USR1", node::reopenLogs);
-            if (!hasTerminal()) { // at a terminal, HUP means that it was closed
-                handleSignal("HUP", node::reopenLogs);
-            }
+            NodeProcess node = new NodeProcess(settings, document, formCluster, environment);
+            beforeStart.accept(node);
             return node.run();
         } catch (SettingsException e) {
-            e.problems().forEach(System.err::println);
+            e.problems().forEach(errors);
             return CALLED_WRONGLY;
         } catch (StartFile.InvalidConfigException e) {
-            e.lines.forEach(System.err::println);
+            e.lines.forEach(errors);
             return CALLED_WRONGLY;
         } catch (IOException | RuntimeException e) {
-            System.err.println("weir: the node cannot start: " + reason(e));
+            errors.accept("weir: the node cannot start: " + reason(e));
             return FAILED;
         }
     }

@@ -131,6 +131,11 @@ final class NodeProcess {
         incarnations.stop();
     }
 
+    /** Makes {@link #run} return without finishing requests or leaving, for a node that shares its process. Any thread. */
+    void abort() {
+        incarnations.abort();
+    }
+
     /** Any thread. */
     void reopenLogs() {
         Optional.ofNullable(telemetry).ifPresent(Telemetry::reopenLog);
@@ -227,6 +232,11 @@ final class NodeProcess {
         if (!held.isEmpty()) {
             await(drain(), settings.shutdownGrace().toSeconds() + MAX_LOOP_STOP_SECONDS);
         }
+        closeDataPlane();
+    }
+
+    /** Closes all connections at once. Blocks. Any thread. */
+    void closeDataPlane() {
         DataPlane plane = dataPlane;
         dataPlane = null;
         if (plane != null) {

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,11 @@ final class RejoinLoop {
 
         /** Stops the node, now or as soon as it has started. Any thread. */
         void leave();
+
+        /** The same, without an orderly shutdown. */
+        default void abort() {
+            leave();
+        }
     }
 
     private static final long RECENT_NANOS = Duration.ofMinutes(2).toNanos();
@@ -92,8 +98,17 @@ final class RejoinLoop {
 
     /** Any thread. */
     void stop() {
+        end(Node::leave);
+    }
+
+    /** Any thread. */
+    void abort() {
+        end(Node::abort);
+    }
+
+    private void end(Consumer<Node> how) {
         stopped = true;
         stopRequest.complete(null);
-        current.leave();
+        how.accept(current);
     }
 }

@@ -412,9 +412,7 @@ final class WeirNode implements RejoinLoop.Node {
         });
         own.onEnd(() -> {
             stager.end();
-            if (own.isRejoining()) { // the next incarnation opens their files
-                control.close();
-            }
+            control.close(); // if there was no drain: the next incarnation opens their files
         });
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
@@ -533,6 +531,12 @@ final class WeirNode implements RejoinLoop.Node {
         } else {
             leave(own);
         }
+    }
+
+    @Override
+    public void abort() {
+        stopRequested.set(true);
+        Optional.ofNullable(membership).ifPresent(own -> own.system().terminate());
     }
 
     /** Bounds shutdown time. A removed node rejoins only after it stops, so a hang would keep it out forever. */
