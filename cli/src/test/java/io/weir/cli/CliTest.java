@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** The CLI against canned responses. {@code ProcessCliTest} in the node's module has it against a cluster. */
+/** The CLI against canned responses. {@code CliEndToEndTest} in the node's module has it against a cluster. */
 class CliTest {
     private static final String HOSTILE = "a\033[2J\233\n\t" + (char) 0x202e + "ë";
 

@@ -8,10 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.node.certificates.local.CertFolder;
-import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature.Feature;
 import io.weir.node.testkit.Pebble;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -48,14 +47,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of the README on three real nodes, in their order, and then the other commands. The CLI finds the nodes by itself. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
-class ProcessCliTest {
+class CliEndToEndTest {
     private static final String DOCUMENT =
             """
             weir: 1 # hunter2
@@ -84,7 +81,7 @@ class ProcessCliTest {
 
     private static TestBackend one;
     private static TestBackend two;
-    private static ProcessCluster cluster;
+    private static EmbeddedCluster cluster;
     private static String key = "";
     private static volatile long reportMillis;
 
@@ -94,7 +91,7 @@ class ProcessCliTest {
     static void start() throws IOException {
         one = TestBackend.answering(request -> respond(request, "one"));
         two = TestBackend.answering(request -> respond(request, "two"));
-        cluster = ProcessCluster.startWithTls(folder, 3, DOCUMENT.formatted(one.address(), two.address()));
+        cluster = EmbeddedCluster.startWithTls(folder, 3, DOCUMENT.formatted(one.address(), two.address()));
         ENVIRONMENT.putAll(Map.of("HOME", folder.toString(), "WEIR_NODE_DATA_DIR", folder.toString()));
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.weir.node.combinations.Gateway.Request;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NeedsFeature;
@@ -37,16 +36,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Features that once went wrong together, with their right results. Each test has a configuration of its own on one node. */
-@ExtendWith(ClusterSlot.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("process")
-class ProcessFeaturesTogetherTest {
+@Tag("cluster")
+class FeaturesTogetherEndToEndTest {
     private static final String CHAT = Trial.POSTED;
     private static final String ASK = "{\"model\":\"m\",\"max_tokens\":10}";
     private static final String KEYS =

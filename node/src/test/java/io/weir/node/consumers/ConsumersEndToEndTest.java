@@ -3,8 +3,7 @@ package io.weir.node.consumers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ClusterSlot;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.TestKey;
@@ -28,13 +27,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stored consumers on a core node and an edge node, whose tables are small enough to reach their files. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessConsumersTest {
+@Tag("cluster")
+class ConsumersEndToEndTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;
     private static final TestKey ISSUER = TestKey.of("ES256", "k");
@@ -68,7 +65,7 @@ class ProcessConsumersTest {
     private Path folder;
 
     @SuppressWarnings("NullAway.Init")
-    private ProcessCluster cluster;
+    private EmbeddedCluster cluster;
 
     @Test
     void workLikeConfiguredOnesOnAllNodes() throws Exception {
@@ -77,7 +74,7 @@ class ProcessConsumersTest {
                 new ObjectMapper().writeValueAsString(Map.of("keys", List.of(ISSUER.jwk()))));
         String document = DOCUMENT.replace("@KEYS@", keys.toString()).replace("@OLD@", Sha256.hex("old"));
         try (TestBackend backend = TestBackend.saying("ok");
-                ProcessCluster started = ProcessCluster.start(
+                EmbeddedCluster started = EmbeddedCluster.start(
                         folder.resolve("cluster"),
                         2,
                         document.replace("@BACKEND@", backend.address()),

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireClient;
@@ -27,14 +26,12 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A name passes from one customer to another on a real node. Each request for a model costs 1. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
+@Tag("cluster")
 @NeedsFeature(PORTAL)
-class ProcessIdentityTest {
+class IdentityEndToEndTest {
     private static final String JSON = "application/json";
     private static final String FORMER = "acme \\(former [0-9a-f]{12}\\)";
     private static final String DOCUMENT =
@@ -64,7 +61,7 @@ class ProcessIdentityTest {
     private Path folder;
 
     @SuppressWarnings("NullAway.Init")
-    private ProcessCluster cluster;
+    private EmbeddedCluster cluster;
 
     private final String since = "from=" + LocalDate.now(ZoneOffset.UTC).minusDays(1);
     private String document = "";
@@ -76,8 +73,8 @@ class ProcessIdentityTest {
                 + "\r\n\r\n" + usage;
         try (TestBackend backend = TestBackend.answering(request -> response)) {
             document = DOCUMENT.replace("@BACKEND@", backend.address());
-            try (ProcessCluster started =
-                    ProcessCluster.start(folder.resolve("cluster"), 1, document + configured("cus_7"))) {
+            try (EmbeddedCluster started =
+                    EmbeddedCluster.start(folder.resolve("cluster"), 1, document + configured("cus_7"))) {
                 cluster = started;
                 String token = useAndDelete();
                 giveTheNameToAnother(token);

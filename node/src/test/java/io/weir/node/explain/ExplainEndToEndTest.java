@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.testkit.ClusterSlot;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,9 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Explanations, replays, resets and registrations, compared with what two real nodes do. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessExplainTest {
+@Tag("cluster")
+class ExplainEndToEndTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DOCUMENT =
             """
@@ -72,12 +69,12 @@ class ProcessExplainTest {
     private final TestBackend backend = TestBackend.answering(
             request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: 3\r\n\r\napp");
     private final String document = DOCUMENT.formatted(backend.address(), Sha256.hex("of-acme"), Sha256.hex("of-beta"));
-    private ProcessCluster cluster;
+    private EmbeddedCluster cluster;
 
     @BeforeAll
     void start(@TempDir Path folder) {
         ConfigReader.read(document.replace("@PORT@", "80"), "weir.yaml").orThrow();
-        cluster = ProcessCluster.start(folder, 2, document);
+        cluster = EmbeddedCluster.start(folder, 2, document);
     }
 
     @AfterAll

@@ -4,9 +4,8 @@ import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.KeepAliveClient;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,13 +21,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives a running cluster regions, adds one and removes it again, while clients use all nodes that run. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessRegionsTest {
+@Tag("cluster")
+class RegionsEndToEndTest {
     private static final String DOCUMENT =
             """
             weir: 1
@@ -50,7 +47,7 @@ class ProcessRegionsTest {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void votersFollowTheRegionsAndNoRequestFails(@TempDir Path folder) throws IOException {
-        try (ProcessCluster cluster = ProcessCluster.prepare(
+        try (EmbeddedCluster cluster = EmbeddedCluster.prepare(
                 folder, 4, "0:weir.node.region=eu", "1:weir.node.region=eu", "3:weir.node.region=ap")) {
             Files.writeString(folder.resolve("weir.yaml"), cluster.document(DOCUMENT));
             cluster.set(serving.stream()
@@ -78,7 +75,7 @@ class ProcessRegionsTest {
         }
     }
 
-    private void changeRegions(ProcessCluster cluster) {
+    private void changeRegions(EmbeddedCluster cluster) {
         stop(cluster, 2);
         cluster.set("2:weir.node.region=us");
         start(cluster, 2);
@@ -102,21 +99,21 @@ class ProcessRegionsTest {
         awaitVoters(cluster, "node-0 eu, node-1 eu, node-2 us");
     }
 
-    private void stop(ProcessCluster cluster, int node) {
+    private void stop(EmbeddedCluster cluster, int node) {
         synchronized (serving) {
             serving.remove(node);
         }
         cluster.node(node).terminate();
     }
 
-    private void start(ProcessCluster cluster, int node) {
+    private void start(EmbeddedCluster cluster, int node) {
         cluster.startAgain(node);
         synchronized (serving) {
             serving.add(node);
         }
     }
 
-    private boolean requestFromAll(ProcessCluster cluster) {
+    private boolean requestFromAll(EmbeddedCluster cluster) {
         synchronized (serving) {
             for (int node : serving) {
                 try (KeepAliveClient client =
@@ -131,7 +128,7 @@ class ProcessRegionsTest {
         }
     }
 
-    private static void awaitVoters(ProcessCluster cluster, String expected) {
+    private static void awaitVoters(EmbeddedCluster cluster, String expected) {
         Await.result(
                 found -> expected + " instead of " + found,
                 () -> report(cluster)
@@ -144,7 +141,7 @@ class ProcessRegionsTest {
                 expected::equals);
     }
 
-    private static JsonNode report(ProcessCluster cluster) {
+    private static JsonNode report(EmbeddedCluster cluster) {
         return json(cluster.get(0, "/v1/cluster"));
     }
 }

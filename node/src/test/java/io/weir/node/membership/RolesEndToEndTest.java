@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Answer;
-import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.KeepAliveClient;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,13 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with the same settings, in a cluster that wants fewer core nodes. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessRolesTest {
+@Tag("cluster")
+class RolesEndToEndTest {
     private static final int REQUESTS = 5;
     private static final String DOCUMENT =
             """
@@ -40,7 +37,7 @@ class ProcessRolesTest {
             """;
 
     @SuppressWarnings("NullAway.Init")
-    private ProcessCluster cluster;
+    private EmbeddedCluster cluster;
 
     /** The successor of the first node. It depends on which of the others has joined first. */
     private int core;
@@ -55,7 +52,7 @@ class ProcessRolesTest {
         Path hosts = Files.writeString(
                 folder.resolve("hosts"),
                 "127.0.0.1 localhost\n127.0.0.1 weir.test\n127.0.0.2 weir.test\n127.0.0.3 weir.test\n");
-        try (ProcessCluster started = ProcessCluster.start(
+        try (EmbeddedCluster started = EmbeddedCluster.start(
                 folder,
                 3,
                 DOCUMENT,
@@ -79,7 +76,7 @@ class ProcessRolesTest {
     /** The first node is the only seed. */
     @Test
     void theRoleOfCoreNodeMovesOnAndTheOthersFindIt() throws IOException {
-        try (ProcessCluster started = ProcessCluster.start(
+        try (EmbeddedCluster started = EmbeddedCluster.start(
                 folder,
                 3,
                 DOCUMENT,

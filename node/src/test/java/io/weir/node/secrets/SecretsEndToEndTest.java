@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.LiveFiles;
 import io.weir.node.testkit.NeedsFeature.Feature;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestKey;
 import io.weir.node.testkit.WireClient;
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node: whatever clients show, right or wrong, is in no answer, log, metric or file of it, and goes to no backend. */
-@Tag("process")
-class ProcessSecretsTest {
+@Tag("cluster")
+class SecretsEndToEndTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final TestKey SIGNER = TestKey.of("ES256", "k");
     private static final String DOCUMENT =
@@ -98,7 +98,7 @@ class ProcessSecretsTest {
         Path keys = Files.writeString(
                 folder.resolve("keys.json"), JSON.writeValueAsString(Map.of("keys", List.of(SIGNER.jwk()))));
         try (TestBackend backend = TestBackend.saying("ok");
-                ProcessCluster cluster = ProcessCluster.start(
+                EmbeddedCluster cluster = EmbeddedCluster.start(
                         folder,
                         1,
                         DOCUMENT.replace("@BACKEND@", backend.address())
@@ -144,14 +144,14 @@ class ProcessSecretsTest {
         }
     }
 
-    private static WireMessage ask(ProcessCluster cluster, String path, String field) {
+    private static WireMessage ask(EmbeddedCluster cluster, String path, String field) {
         try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(0)))) {
             return client.get(path, field + "\r\n");
         }
     }
 
     /** The answers of all resources of the admin API that need no name. */
-    private static String everythingThatCanBeRead(ProcessCluster cluster) throws IOException {
+    private static String everythingThatCanBeRead(EmbeddedCluster cluster) throws IOException {
         StringBuilder all = new StringBuilder();
         List<String> paths = new ArrayList<>();
         JSON.readTree(cluster.get(0, "/v1/openapi.json"))

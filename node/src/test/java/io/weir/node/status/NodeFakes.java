@@ -48,7 +48,7 @@ public final class NodeFakes implements FakeNode.Feature {
                         DiagnosticsTest.resource(node.logCalls, HostResolver.NONE)));
     }
 
-    /** They are tested with real nodes, in ProcessExplainTest. */
+    /** They are tested with real nodes, in ExplainEndToEndTest. */
     private static final class NoExplanations implements ExplainService {
         @Override
         public Map<String, Integer> ports() {

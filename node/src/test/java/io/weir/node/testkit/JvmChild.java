@@ -2,6 +2,7 @@ package io.weir.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A real process of Weir, from the classes under test and with the flags that the launcher gives it. */
-public final class JvmChild implements AutoCloseable {
+public final class JvmChild implements TestNode {
     private static final long GRACE_SECONDS = 60;
 
     private final Process process;
@@ -110,6 +111,25 @@ public final class JvmChild implements AutoCloseable {
         }
     }
 
+    /** Sends it a signal, by its name: {@code STOP} freezes it, {@code CONT} wakes it. */
+    public void signal(String name) {
+        try {
+            new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start().waitFor();
+            // A process runs on until one of its threads has taken the signal.
+            Path status = Path.of("/proc/" + pid() + "/status");
+            while (name.equals("STOP")
+                    && Files.exists(status)
+                    && !Files.readString(status).contains("(stopped)")) {
+                Await.sleep(5);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", e);
+        }
+    }
+
     public long pid() {
         return process.pid();
     }
@@ -129,23 +149,24 @@ public final class JvmChild implements AutoCloseable {
         }
     }
 
+    @Override
     public boolean isAlive() {
         return process.isAlive();
     }
 
-    /** SIGKILL, and its end. */
+    @Override
     public void kill() {
         process.destroyForcibly();
         awaitEnd();
     }
 
-    /** SIGTERM, and its end; the exit status. */
+    @Override
     public int terminate() {
         process.destroy();
         return awaitEnd();
     }
 
-    /** All that it printed so far. */
+    @Override
     public String output() {
         try {
             return Files.readString(log);
@@ -159,7 +180,7 @@ public final class JvmChild implements AutoCloseable {
         kill();
     }
 
-    /** Its exit status. */
+    @Override
     public int awaitEnd() {
         return awaitEnd(GRACE_SECONDS);
     }

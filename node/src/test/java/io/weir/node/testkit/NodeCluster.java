@@ -18,21 +18,30 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Nodes as real processes on loopback, each with a data directory that survives its restarts. */
-public final class ProcessCluster implements AutoCloseable {
+/**
+ * Whole nodes on loopback, each with a data directory that survives its restarts, and a client of their admin API. Prefer an {@link
+ * EmbeddedCluster} to a {@link ProcessCluster}. Both take these arguments:
+ *
+ * <ul>
+ *   <li>The size is at most 5.
+ *   <li>In the configuration, {@code @PORT@} stands for the listener's port, and {@code @TLS@} for that of another one. Nodes add their
+ *       number. It may be empty.
+ *   <li>A setting is {@code key=value} for all nodes, or {@code 2:key=value} for one. {@code @CLUSTER@} stands for the cluster port of
+ *       node 0. A key in capitals is an environment variable.
+ * </ul>
+ */
+public abstract sealed class NodeCluster implements AutoCloseable permits EmbeddedCluster, ProcessCluster {
     /** The setting for how long a change waits for the confirmation of each node. */
     public static final String CONFIRM_WITHIN = "pekko.cluster.distributed-data.weir.confirm-within";
 
@@ -43,22 +52,20 @@ public final class ProcessCluster implements AutoCloseable {
     /** A machine that is busy gives a young process a second of work in twenty. */
     private static final Duration READY = Duration.ofMinutes(3);
 
-    private static final long POLL_MILLIS = 150;
+    private static final long POLL_MILLIS = 100;
+    private static final long RESPONSE_SECONDS = 90;
 
-    private final HttpClient client =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
+    private final HttpClient client = HttpClient.newHttpClient();
     private final Path folder;
     private final int base;
     private final List<Integer> adminPorts;
     private final List<Integer> clusterPorts;
-    private final List<JvmChild> nodes = new CopyOnWriteArrayList<>();
-    private final Map<Integer, String> releases = new ConcurrentHashMap<>();
+    private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
     private final boolean tls;
     private final List<String> more;
     private final List<String> unset = new CopyOnWriteArrayList<>();
-    private @Nullable Namespaces network;
 
-    private ProcessCluster(Path folder, int size, boolean tls, String... more) {
+    NodeCluster(Path folder, int size, boolean tls, String... more) {
         this.tls = tls;
         this.more = new CopyOnWriteArrayList<>(more);
         this.folder = folder;
@@ -70,53 +77,12 @@ public final class ProcessCluster implements AutoCloseable {
                 IntStream.range(0, size).mapToObj(i -> base + CLUSTER + i).toList();
     }
 
-    /**
-     * Starts nodes 0 to size - 1 and waits until all are ready.
-     *
-     * @param size at most 4
-     * @param document {@code @PORT@} stands for the listener's port, {@code @TLS@} for that of another one; nodes add their
-     *     number. Empty for none
-     * @param settings more of them, for all nodes: {@code key=value}; for one node: {@code 2:key=value}, where
-     *     {@code @CLUSTER@} stands for the cluster port of node 0; for the environment: {@code NAME=value} or {@code
-     *     2:NAME=value}
-     */
-    public static ProcessCluster start(Path folder, int size, String document, String... settings) {
-        return start(new ProcessCluster(folder, size, false, settings), document);
-    }
-
-    /** The same, with nodes of another release until they are {@link #update updated}. */
-    public static ProcessCluster startRelease(
-            Path folder, int size, String document, String classPath, String... settings) {
-        ProcessCluster cluster = new ProcessCluster(folder, size, false, settings);
-        IntStream.range(0, size).forEach(node -> cluster.releases.put(node, classPath));
-        return start(cluster, document);
-    }
-
-    /** Starts no node, so that the test can fill the data directories. The first starts must be in the order of the nodes. */
-    public static ProcessCluster prepare(Path folder, int size, String... settings) {
-        return writeFiles(new ProcessCluster(folder, size, false, settings), "");
-    }
-
-    /** Stops a node in order, starts it with the classes under test, and waits until it is ready. */
-    public void update(int node) {
-        nodes.get(node).terminate();
-        install(node);
-        startAgain(node);
-    }
+    /** @param options those of {@code weir node} */
+    abstract TestNode launch(int node, List<String> options, Map<String, String> variables, Path log);
 
     /** Adds a setting for later starts. */
     public void set(String setting) {
         more.add(setting);
-    }
-
-    /** The node's next start uses the classes under test. */
-    public void install(int node) {
-        releases.remove(node);
-    }
-
-    /** The node's next start uses another release. */
-    public void install(int node, String classPath) {
-        releases.put(node, classPath);
     }
 
     /** Leaves a setting out of later starts, for a release that does not have it. */
@@ -124,60 +90,26 @@ public final class ProcessCluster implements AutoCloseable {
         unset.add(key);
     }
 
-    /** As {@link #update(int)}, to another release. */
-    public void update(int node, String classPath) {
-        nodes.get(node).terminate();
-        install(node, classPath);
-        startAgain(node);
+    String host(int node) {
+        return "127.0.0.1";
     }
 
-    /** The same, with mutual TLS between the nodes. */
-    public static ProcessCluster startWithTls(Path folder, int size, String document) {
-        return start(new ProcessCluster(folder, size, true), document);
-    }
-
-    /** The same, with each node on a host of its own. */
-    public static ProcessCluster startIn(Namespaces network, Path folder, String document, String... settings) {
-        ProcessCluster cluster = new ProcessCluster(folder, network.size(), true, settings);
-        cluster.network = network;
-        return start(cluster, document);
-    }
-
-    private String host(int node) {
-        return network == null ? "127.0.0.1" : network.host(node);
-    }
-
-    private static ProcessCluster start(ProcessCluster cluster, String document) {
-        writeFiles(cluster, document).startAll();
-        return cluster;
-    }
-
-    private static ProcessCluster writeFiles(ProcessCluster cluster, String document) {
-        Path folder = cluster.folder;
+    /** Writes the configuration file for later starts, unless it is empty, and the secrets. */
+    public void writeFiles(String document) {
         try {
             Files.createDirectories(folder);
             if (!document.isEmpty()) {
-                Files.writeString(folder.resolve("weir.yaml"), cluster.document(document));
+                Files.writeString(folder.resolve("weir.yaml"), document(document));
             }
             Files.writeString(folder.resolve("admin-token"), TOKEN + "\n");
             Files.writeString(folder.resolve("secret"), Secret.text(1));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return cluster;
     }
 
     /** Starts all nodes (again) and waits until they are ready. */
     public void startAll() {
-        if (adminPorts.size() == 1) {
-            startAllNow();
-        } else {
-            // Two clusters that start at once would take the CPU from those that run.
-            ForkLock.holding("cluster-start", this::startAllNow);
-        }
-    }
-
-    private void startAllNow() {
         nodes.clear();
         for (int node = 0; node < adminPorts.size(); node++) {
             nodes.add(startNode(node));
@@ -231,9 +163,8 @@ public final class ProcessCluster implements AutoCloseable {
         return send(authorized(node, path).DELETE());
     }
 
-    private JvmChild startNode(int node, String... options) {
-        List<String> arguments = new ArrayList<>(List.of("node"));
-        arguments.addAll(List.of(options));
+    private TestNode startNode(int node, String... options) {
+        List<String> arguments = new ArrayList<>(List.of(options));
         String seeds = IntStream.range(0, clusterPorts.size())
                 .filter(seed -> !more.contains(seed + ":weir.node.role=edge"))
                 .mapToObj(seed -> host(seed) + ":" + clusterPorts.get(seed))
@@ -253,18 +184,14 @@ public final class ProcessCluster implements AutoCloseable {
         if (clusterPorts.size() == 1) {
             settings.add("weir.cluster.discovery.form-after=0s");
         }
-        if (more.stream().noneMatch(setting -> setting.startsWith(CONFIRM_WITHIN))) {
-            // On a busy machine, a healthy node can need more than the usual second, and would be named as missing.
-            settings.add(CONFIRM_WITHIN + "=4s");
-        }
-        List<String> wrapper = new ArrayList<>(network == null ? List.of() : network.enter(node));
+        Map<String, String> variables = new LinkedHashMap<>();
         if (Files.exists(folder.resolve("weir.yaml"))) {
             settings.add("weir.node.document=" + folder.resolve("weir.yaml"));
         }
         for (String given : more) {
             String setting = given.startsWith(node + ":") ? given.substring(2) : given;
             if (Character.isUpperCase(setting.charAt(0))) {
-                wrapper.addAll(List.of("env", setting));
+                variables.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
             } else if (!Character.isDigit(setting.charAt(0))) {
                 settings.add(setting.replace("@CLUSTER@", clusterPorts.get(0).toString()));
             }
@@ -280,11 +207,7 @@ public final class ProcessCluster implements AutoCloseable {
             arguments.add("--set");
             arguments.add(setting);
         }
-        Path log = folder.resolve("node-" + node + ".log");
-        String release = releases.get(node);
-        return release == null
-                ? JvmChild.start(wrapper, "node", log, arguments)
-                : JvmChild.startRelease(wrapper, release, log, arguments);
+        return launch(node, arguments, variables, folder.resolve("node-" + node + ".log"));
     }
 
     private CertFolder.Leaf certificate(int node) {
@@ -298,34 +221,13 @@ public final class ProcessCluster implements AutoCloseable {
     public void awaitReady(int node) {
         long end = System.nanoTime() + READY.toNanos();
         while (!isReady(node)) {
-            JvmChild process = nodes.get(node);
+            TestNode process = nodes.get(node);
             if (!process.isAlive() || System.nanoTime() > end) {
                 String output = process.output();
                 close();
                 throw new AssertionError("node " + node + " is not ready:\n" + output);
             }
             Await.sleep(POLL_MILLIS);
-        }
-    }
-
-    /** Sends the node's process a signal, by its name: {@code STOP} freezes it, {@code CONT} wakes it. */
-    public void signal(int node, String name) {
-        try {
-            new ProcessBuilder("kill", "-" + name, Long.toString(nodes.get(node).pid()))
-                    .start()
-                    .waitFor();
-            // A process runs on until one of its threads has taken the signal.
-            Path status = Path.of("/proc/" + nodes.get(node).pid() + "/status");
-            while (name.equals("STOP")
-                    && Files.exists(status)
-                    && !Files.readString(status).contains("(stopped)")) {
-                Await.sleep(5);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
         }
     }
 
@@ -370,7 +272,7 @@ public final class ProcessCluster implements AutoCloseable {
         return base + node;
     }
 
-    public JvmChild node(int node) {
+    public TestNode node(int node) {
         return nodes.get(node);
     }
 
@@ -404,22 +306,16 @@ public final class ProcessCluster implements AutoCloseable {
                 .headers()
                 .firstValue("ETag")
                 .orElseThrow();
-        HttpResponse<String> response = untilStaged(() -> send(authorized(node, "/v1/config")
+        HttpResponse<String> response = send(authorized(node, "/v1/config")
                 .header("If-Match", etag)
                 .header("Content-Type", "application/yaml")
-                .PUT(BodyPublishers.ofString(document))));
+                .PUT(BodyPublishers.ofString(document)));
 
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
     }
 
-    /** A cold node on a busy machine can need longer to compile a change than it may. Nothing is changed then, so it is sent again. */
-    private static HttpResponse<String> untilStaged(Supplier<HttpResponse<String>> change) {
-        return Await.result(HttpResponse::body, change, response -> !response.body()
-                .contains("did not stage it in time. Nothing was changed"));
-    }
-
     public HttpResponse<String> tryPut(int node, String document) {
-        return untilStaged(() -> send(node, "PUT", "/v1/config", document(document)));
+        return send(node, "PUT", "/v1/config", document(document));
     }
 
     public HttpResponse<String> send(int node, String method, String path, String yaml) {
@@ -459,7 +355,7 @@ public final class ProcessCluster implements AutoCloseable {
     private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body) {
         var response = client.sendAsync(request, body);
         try {
-            return response.get(30, TimeUnit.SECONDS);
+            return response.get(RESPONSE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             response.cancel(true);
             throw new UncheckedIOException(new IOException(request.toString(), e));
@@ -471,6 +367,6 @@ public final class ProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(JvmChild::close);
+        nodes.forEach(TestNode::close);
     }
 }

@@ -16,7 +16,7 @@ public final class TestCli {
     private TestCli() {}
 
     /** Runs a command against the first node, and requires its exit status. Returns stdout, then stderr. */
-    public static String run(ProcessCluster cluster, Path folder, Path tokenFile, int status, String line) {
+    public static String run(NodeCluster cluster, Path folder, Path tokenFile, int status, String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Map<String, String> environment = Map.of(

@@ -13,16 +13,16 @@ import java.util.stream.IntStream;
  * stays free until its process starts, or starts again.
  */
 public final class Ports {
-    private static final int RANGE = 4_000;
+    private static final int RANGE = 2_100;
     private static final int PID = (int) ProcessHandle.current().pid();
     /** Lies between the base ports and the single ports. The JVM listens there until it ends, which reserves the range. */
-    private static final int CLAIM = 2_500;
+    private static final int CLAIM = 1_550;
 
     private static final ServerSocket CLAIMED = claimRange();
     private static final int LOWEST = CLAIMED.getLocalPort() - CLAIM;
 
     /** Base ports come from the start of the range, single ports from its end. */
-    private static final int SPAN = 1_400;
+    private static final int SPAN = 500;
 
     private static final int STEP = 9;
 
@@ -32,7 +32,7 @@ public final class Ports {
 
     private static ServerSocket claimRange() {
         List<IOException> taken = new ArrayList<>();
-        for (int lowest = 12_000; lowest < 32_000; lowest += RANGE) {
+        for (int lowest = 11_000; lowest < 32_000; lowest += RANGE) {
             try {
                 return new ServerSocket(lowest + CLAIM, 1, InetAddress.getLoopbackAddress());
             } catch (IOException e) {
@@ -49,10 +49,10 @@ public final class Ports {
                 .toList();
     }
 
-    /** A base port whose whole demo is free: four ports each from the offsets 0, 100, 200, 363 and 1021. */
+    /** A base port whose whole demo is free: five ports each from the offsets 0, 100, 200, 363 and 1021. */
     public static int freeDemoBase() {
         return next(LOWEST, base -> IntStream.of(0, 100, 200, 363, 1021)
-                .flatMap(offset -> IntStream.range(base + offset, base + offset + 4))
+                .flatMap(offset -> IntStream.range(base + offset, base + offset + 5))
                 .allMatch(Ports::isFree));
     }
 

@@ -1,0 +1,163 @@
+package io.weir.node.app;
+
+import io.weir.node.support.NodeClock;
+import io.weir.node.support.NodeEnvironment;
+import io.weir.node.testkit.FolderImage;
+import io.weir.node.testkit.NodeLog;
+import io.weir.node.testkit.TestKind;
+import io.weir.node.testkit.TestNode;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.stream.SystemMaterializer;
+import picocli.CommandLine;
+
+/** What {@code weir node} runs, on a thread of the test's JVM. */
+public final class EmbeddedNode implements TestNode {
+    private static final int KILLED = 137;
+
+    private final NodeLog log;
+    private final Runnable disconnect;
+    private final AtomicBoolean halted = new AtomicBoolean();
+
+    /** Empty if its settings or its configuration file are rejected. */
+    private final CompletableFuture<Optional<NodeProcess>> process = new CompletableFuture<>();
+
+    private final CompletableFuture<Integer> returned = new CompletableFuture<>();
+    private final CompletableFuture<Integer> status = new CompletableFuture<>();
+
+    private EmbeddedNode(Path log, Runnable disconnect) {
+        this.log = new NodeLog(log);
+        this.disconnect = disconnect;
+    }
+
+    /**
+     * @param options those of {@code weir node}
+     * @param disconnect ends its connections to other nodes
+     */
+    public static EmbeddedNode start(
+            List<String> options, Map<String, String> variables, NodeClock clock, Path log, Runnable disconnect) {
+        TestKind.CLUSTER.requireTag();
+        List<String> arguments = new ArrayList<>(options);
+        // Otherwise the node of a crash would leave the cluster in order.
+        arguments.addAll(List.of("--set", "pekko.coordinated-shutdown.run-by-actor-system-terminate=off"));
+        NodeCommand command = CommandLine.populateCommand(new NodeCommand(), arguments.toArray(String[]::new));
+        EmbeddedNode node = new EmbeddedNode(log, disconnect);
+        NodeEnvironment environment =
+                new NodeEnvironment(clock, variables, exit -> new Thread(() -> node.halt(exit, true)).start());
+        new Thread(() -> node.run(command, environment), "embedded-node").start();
+        return node;
+    }
+
+    private void run(NodeCommand command, NodeEnvironment environment) {
+        log.followThisThread();
+        int exit = 1;
+        try {
+            exit = command.run(environment, log::println, started -> process.complete(Optional.of(started)));
+        } finally {
+            process.complete(Optional.empty());
+            returned.complete(exit);
+            if (halted.compareAndSet(false, true)) {
+                disconnect.run();
+                log.close();
+                status.complete(exit);
+            }
+        }
+    }
+
+    /**
+     * No thread can be killed. So the node first loses all its connections, after which it can acknowledge nothing. Then its files are
+     * copied, and what it writes while its threads end is undone.
+     */
+    private void halt(int exit, boolean keepsFiles) {
+        if (!halted.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            log.close();
+            disconnect.run();
+            process.join().ifPresent(running -> crash(running, keepsFiles));
+            status.complete(exit);
+        } catch (RuntimeException | AssertionError e) {
+            status.completeExceptionally(e);
+        }
+    }
+
+    private void crash(NodeProcess running, boolean keepsFiles) {
+        running.closeDataPlane();
+        Optional<FolderImage> files = Optional.empty();
+        if (keepsFiles) {
+            Await.until(() -> "the admin API has closed", () -> returned.isDone() || closeAdminApi(running));
+            files = Optional.of(FolderImage.of(running.settings.dataDir()));
+        }
+        running.abort();
+        Await.until(() -> "the threads of a killed node end:" + BusyThreads.dump(), returned::isDone);
+        files.ifPresent(FolderImage::restore);
+    }
+
+    /** Returns whether its port is closed. */
+    private static boolean closeAdminApi(NodeProcess running) {
+        try (Socket socket = new Socket()) {
+            var address = running.settings.admin().address();
+            socket.connect(new InetSocketAddress(address.host(), address.port()));
+            SystemMaterializer.get(running.scope.system()).materializer().shutdown();
+            return false;
+        } catch (IOException refused) {
+            return true;
+        }
+    }
+
+    /** As SIGUSR1. */
+    public void reopenLogs() {
+        process.join().orElseThrow().reopenLogs();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return !status.isDone();
+    }
+
+    @Override
+    public void kill() {
+        halt(KILLED, true);
+        awaitEnd();
+    }
+
+    @Override
+    public int terminate() {
+        if (!halted.get()) {
+            Thread signal = new Thread(() -> {
+                log.followThisThread();
+                process.join().ifPresent(NodeProcess::stop);
+            });
+            signal.start();
+        }
+        return awaitEnd();
+    }
+
+    @Override
+    public int awaitEnd() {
+        Await.until(() -> "the node ends:\n" + output(), status::isDone);
+        return status.join();
+    }
+
+    @Override
+    public String output() {
+        return log.text();
+    }
+
+    /** As {@link #kill}, but its files stay as they are when its threads have ended. */
+    @Override
+    public void close() {
+        halt(KILLED, false);
+        awaitEnd();
+    }
+}

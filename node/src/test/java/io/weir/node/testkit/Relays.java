@@ -1,0 +1,206 @@
+package io.weir.node.testkit;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The network between the nodes of an {@link EmbeddedCluster}: a TCP relay on the cluster port of each. A node is known by the loopback
+ * address that it connects from. Thread-safe; the state belongs to the one event loop.
+ */
+public final class Relays implements AutoCloseable {
+    private static final int FIRST_SOURCE = 10;
+    private static final Object END = new Object();
+
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final Map<Integer, Channel> listeners = new HashMap<>();
+    private final Set<Link> links = new HashSet<>();
+    private final List<BiPredicate<Integer, Integer>> cuts = new ArrayList<>();
+
+    Relays() {}
+
+    static String source(int node) {
+        return "127.0.0." + (FIRST_SOURCE + node);
+    }
+
+    /** @param target where the node listens */
+    void open(int node, int port, int target) {
+        Channel listener = new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel client) {
+                        new Link(client, node, target).begin();
+                    }
+                })
+                .bind("127.0.0.1", port)
+                .syncUninterruptibly()
+                .channel();
+        onLoop(() -> listeners.put(node, listener));
+    }
+
+    /** The node's port refuses connections from now on, and nothing that it sends arrives. */
+    void close(int node) {
+        onLoop(() -> {
+            Channel listener = listeners.remove(node);
+            if (listener != null) {
+                listener.close();
+            }
+            List.copyOf(links).stream()
+                    .filter(link -> link.from == node || link.to == node)
+                    .forEach(Link::close);
+        });
+    }
+
+    /** Holds back the bytes of these links, as TCP does with packets that are lost. The predicate gets the sender and the receiver. */
+    public void cut(BiPredicate<Integer, Integer> link) {
+        onLoop(() -> cuts.add(link));
+    }
+
+    /** Cuts all links of this node. */
+    public void isolate(int node) {
+        cut((from, to) -> from == node || to == node);
+    }
+
+    public void heal() {
+        onLoop(() -> {
+            cuts.clear();
+            List.copyOf(links).forEach(Link::flush);
+        });
+    }
+
+    private void onLoop(Runnable task) {
+        loop.submit(task).syncUninterruptibly();
+    }
+
+    @Override
+    public void close() {
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+
+    /** One connection. Only those of Pekko name their node, so the others are never cut. */
+    private final class Link {
+        private final SocketChannel client;
+        private final int from;
+        private final int to;
+        private final int target;
+        private final Queue<Object> toServer = new ArrayDeque<>();
+        private final Queue<Object> toClient = new ArrayDeque<>();
+        private @Nullable Channel server;
+
+        Link(SocketChannel client, int to, int target) {
+            this.client = client;
+            this.from = client.remoteAddress().getAddress().getAddress()[3] - FIRST_SOURCE;
+            this.to = to;
+            this.target = target;
+        }
+
+        void begin() {
+            if (from >= 0 && !listeners.containsKey(from) || !listeners.containsKey(to)) {
+                client.close();
+                return;
+            }
+            links.add(this);
+            client.pipeline().addLast(new Reader(toServer));
+            var connecting = new Bootstrap()
+                    .group(loop)
+                    .channel(NioSocketChannel.class)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
+                    .handler(new Reader(toClient))
+                    .connect(new InetSocketAddress("127.0.0.1", target));
+            connecting.addListener(done -> {
+                if (done.isSuccess() && links.contains(this)) {
+                    server = connecting.channel();
+                    flush();
+                } else {
+                    connecting.channel().close();
+                    close();
+                }
+            });
+        }
+
+        /** TCP needs both directions, so a cut in one of them stops both. */
+        void flush() {
+            Channel connected = server;
+            if (connected != null
+                    && (from < 0 || cuts.stream().noneMatch(cut -> cut.test(from, to) || cut.test(to, from)))) {
+                send(toServer, connected);
+                send(toClient, client);
+            }
+        }
+
+        private void send(Queue<Object> held, Channel receiver) {
+            for (Object next = held.poll(); next != null; next = held.poll()) {
+                if (next.equals(END)) {
+                    receiver.writeAndFlush(receiver.alloc().buffer(0)).addListener(written -> close());
+                } else {
+                    receiver.writeAndFlush(next);
+                }
+            }
+        }
+
+        void close() {
+            links.remove(this);
+            client.close();
+            if (server != null) {
+                server.close();
+            }
+            for (Queue<Object> held : List.of(toServer, toClient)) {
+                held.forEach(ReferenceCountUtil::release);
+                held.clear();
+            }
+        }
+
+        private final class Reader extends ChannelInboundHandlerAdapter {
+            private final Queue<Object> held;
+
+            Reader(Queue<Object> held) {
+                this.held = held;
+            }
+
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                if (links.contains(Link.this)) {
+                    held.add(bytes);
+                    flush();
+                } else {
+                    ReferenceCountUtil.release(bytes);
+                }
+            }
+
+            @Override
+            public void channelInactive(ChannelHandlerContext context) {
+                channelRead(context, END);
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
+                context.close();
+            }
+        }
+    }
+}
