@@ -27,7 +27,7 @@ record BackupLine(
         @Nullable TablePage rows,
         ClusterUsage.@Nullable Counts usage,
         @Nullable Boolean end) {
-    /** Written while a node of release 0.4.0 is a member. */
+    /** Written by release 0.4.0, and by 0.5.0 beside it. */
     static final int FIRST_FORMAT = 1;
 
     /** Adds events, and the identities of consumers. */

@@ -32,7 +32,7 @@ final class BackupLines implements AutoCloseable {
         tables = new ArrayDeque<>(state.tables());
         periods = new ArrayDeque<>(counts.periods());
         head = new BackupLine.Head(
-                state.format(),
+                BackupLine.FORMAT,
                 Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
                 LoggedRevision.NONE
                         .after(state.sets().getOrDefault(LoggedRevision.SET, Map.of()))

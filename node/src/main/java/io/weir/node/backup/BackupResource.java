@@ -172,7 +172,6 @@ public final class BackupResource implements AdminExtension {
             throw BackupLine.malformed();
         }
         return new BackupService.Backup(
-                head.format(),
                 head.created(),
                 head.revision(),
                 sets,

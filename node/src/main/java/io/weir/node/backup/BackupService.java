@@ -24,8 +24,6 @@ public interface BackupService {
 
     /** What belongs in a backup, at one index of the log. */
     interface State extends AutoCloseable {
-        int format();
-
         long index();
 
         Map<String, Map<String, String>> sets();
@@ -41,7 +39,6 @@ public interface BackupService {
     }
 
     record Backup(
-            int format,
             String created,
             long revision,
             Map<String, Map<String, String>> sets,

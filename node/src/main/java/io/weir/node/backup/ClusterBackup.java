@@ -18,8 +18,6 @@ import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
-import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Release;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Change;
@@ -91,12 +89,7 @@ public final class ClusterBackup implements BackupService {
 
     @Override
     public CompletionStage<State> fix() {
-        return CoreLog.get(system).fix().thenApplyAsync(fixed -> SavedState.of(fixed, format()), blocking);
-    }
-
-    /** The latest one that all members read. */
-    private int format() {
-        return Members.of(system).allAtLeast(Release.V0_5_0) ? BackupLine.FORMAT : BackupLine.FIRST_FORMAT;
+        return CoreLog.get(system).fix().thenApplyAsync(SavedState::of, blocking);
     }
 
     private CompletionStage<Map<String, Map<String, String>>> readAll() {
@@ -122,13 +115,6 @@ public final class ClusterBackup implements BackupService {
     @Override
     public CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
-        if (backup.format() > format()) {
-            throw AdminException.of(
-                    409,
-                    "older-nodes",
-                    "A node runs an older release",
-                    "Nodes of 0.4.0 would misread this backup. Update them first. Nothing was changed.");
-        }
         return readAll()
                 .thenCombineAsync(
                         log.tableNames(),

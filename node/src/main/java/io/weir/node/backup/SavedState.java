@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What a backup has of the log at one index. */
-record SavedState(FixedState fixed, int format, Map<String, Map<String, String>> sets, List<String> tables)
+record SavedState(FixedState fixed, Map<String, Map<String, String>> sets, List<String> tables)
         implements BackupService.State {
     /** Takes over the state, and closes it after a failure. Blocks. */
-    static SavedState of(FixedState fixed, int format) {
+    static SavedState of(FixedState fixed) {
         try {
-            return new SavedState(fixed, format, sets(fixed), tables(fixed, format));
+            return new SavedState(fixed, sets(fixed), tables(fixed));
         } catch (RuntimeException e) {
             fixed.close();
             throw e;
@@ -36,13 +36,10 @@ record SavedState(FixedState fixed, int format, Map<String, Map<String, String>>
     }
 
     /** The table of consumers is always among them, so that a restore deletes those that came later. */
-    private static List<String> tables(FixedState fixed, int format) {
+    private static List<String> tables(FixedState fixed) {
         return Stream.concat(Stream.of(StoredConsumers.TABLE), fixed.tableNames().stream())
                 .filter(name -> !name.equals(AuditRows.TABLE)
                         && BackupRules.of(name, BackupRules.Handling.LEFT_OUT).isEmpty())
-                // Release 0.4.0 could not restore these.
-                .filter(name -> format > BackupLine.FIRST_FORMAT
-                        || BackupRules.of(name, BackupRules.Handling.ADDED).isEmpty())
                 .distinct()
                 .toList();
     }

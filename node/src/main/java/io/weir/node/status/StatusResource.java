@@ -160,7 +160,7 @@ public final class StatusResource implements AdminExtension {
                         .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** A core node of release 0.4.0 has no region, and cannot read a query by region. */
+    /** Regions are told apart only if all members have one. */
     private CompletionStage<List<Finding>> troubledEndpoints(ClusterView view) {
         ClusterUsage.Query query =
                 view.members().stream().anyMatch(member -> member.region().isEmpty())

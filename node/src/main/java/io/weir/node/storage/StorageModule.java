@@ -40,13 +40,13 @@ public final class StorageModule implements NodeModule {
                 node.get(ClusterSessions.class),
                 node.get(Caches.class));
         Verifier.serve(node.system(), node.calls(), dataDir, DataFiles.ofRunning(dataDir, stores));
-        node.provide(VerificationResource.Cluster.class, VerificationResource.Cluster.of(node.system()));
+        node.provide(VerificationResource.Voters.class, VerificationResource.Voters.of(node.system()));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
         NodeCalls calls = admin.get(NodeCalls.class);
-        admin.add(new VerificationResource(calls, admin.get(VerificationResource.Cluster.class)));
+        admin.add(new VerificationResource(calls, admin.get(VerificationResource.Voters.class)));
         admin.status().add("state of the disks", () -> ClusterStorage.problems(calls));
     }
 }

@@ -81,6 +81,6 @@ record StorageProblem(String node, Kind kind, String text) {
                 node,
                 Kind.UNCHECKED,
                 "tables without checksums: " + String.join(", ", tables)
-                        + ". They get them when no member or voter runs 0.4.0");
+                        + ". They get them when all voters run, and no member has release 0.4.0");
     }
 }

@@ -8,8 +8,6 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Release;
 import io.weir.node.log.Command;
 import io.weir.node.log.Housekeeping;
 import io.weir.node.state.NodeCalls;
@@ -20,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -30,38 +27,22 @@ public final class VerificationResource implements AdminExtension {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeCalls calls;
-    private final Cluster cluster;
+    private final Voters voters;
 
-    /** What a verification needs of the members and the log. */
-    public interface Cluster {
-        /** The members that run release 0.4.0. */
-        List<String> older();
-
+    /** What a verification needs of the log. */
+    public interface Voters {
         /** Asks the voters for a digest of all of their state. */
         CompletionStage<?> compare(String id);
 
-        static Cluster of(ActorSystem<?> system) {
-            return new Cluster() {
-                @Override
-                public List<String> older() {
-                    return Members.of(system).all().stream()
-                            .filter(member -> !Release.V0_5_0.isReachedBy(member))
-                            .map(Members::name)
-                            .toList();
-                }
-
-                @Override
-                public CompletionStage<?> compare(String id) {
-                    return ClusterLog.get(system)
-                            .write(Command.of(List.of(Housekeeping.thoroughComparison(id))), ClusterLog.TIMEOUT);
-                }
-            };
+        static Voters of(ActorSystem<?> system) {
+            return id -> ClusterLog.get(system)
+                    .write(Command.of(List.of(Housekeeping.thoroughComparison(id))), ClusterLog.TIMEOUT);
         }
     }
 
-    public VerificationResource(NodeCalls calls, Cluster cluster) {
+    public VerificationResource(NodeCalls calls, Voters voters) {
         this.calls = calls;
-        this.cluster = cluster;
+        this.voters = voters;
     }
 
     @Override
@@ -83,19 +64,15 @@ public final class VerificationResource implements AdminExtension {
     private CompletionStage<HttpResponse> start(AdminRequest call) {
         call.allowQuery();
         String id = UUID.randomUUID().toString();
-        List<String> older = cluster.older();
-        return callUpdated(older, Verifier.START, new Verifier.Start(id, older.isEmpty()))
-                .thenCompose(
-                        replies -> (older.isEmpty() ? cluster.compare(id) : CompletableFuture.completedFuture(true))
-                                // Without a majority, the voters report that they have not compared.
-                                .handle((written, failure) -> AdminResponses.json(202, report(id, replies, older))));
+        return callAll(Verifier.START, new Verifier.Start(id, true)).thenCompose(replies -> voters.compare(id)
+                // Without a majority, the voters report that they have not compared.
+                .handle((written, failure) -> AdminResponses.json(202, report(id, replies))));
     }
 
     private CompletionStage<HttpResponse> progress(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
-        List<String> older = cluster.older();
-        return callUpdated(older, Verifier.PROGRESS, id).thenApply(replies -> {
+        return callAll(Verifier.PROGRESS, id).thenApply(replies -> {
             if (replies.byNode().values().stream().noneMatch(Progress::known)) {
                 throw AdminException.of(
                         404,
@@ -103,18 +80,15 @@ public final class VerificationResource implements AdminExtension {
                         "There is no such verification",
                         "Each node keeps the last 8 until it restarts.");
             }
-            return AdminResponses.json(200, report(id, replies, older));
+            return AdminResponses.json(200, report(id, replies));
         });
     }
 
-    private <Q> CompletionStage<NodeCalls.Replies<Progress>> callUpdated(
-            List<String> older, NodeCalls.Topic<Q, Progress> topic, Q request) {
-        return calls.gather(
-                calls.members().stream().filter(node -> !older.contains(node)).toList(),
-                node -> calls.call(node, topic, request, TIMEOUT));
+    private <Q> CompletionStage<NodeCalls.Replies<Progress>> callAll(NodeCalls.Topic<Q, Progress> topic, Q request) {
+        return calls.gather(calls.members(), node -> calls.call(node, topic, request, TIMEOUT));
     }
 
-    static VerificationReport report(String id, NodeCalls.Replies<Progress> replies, List<String> older) {
+    static VerificationReport report(String id, NodeCalls.Replies<Progress> replies) {
         List<Check> checks = new ArrayList<>();
         replies.byNode().forEach((node, progress) -> {
             checks.addAll(progress.checks());
@@ -128,13 +102,6 @@ public final class VerificationResource implements AdminExtension {
                         "it has missed the request, or has restarted"));
             }
         });
-        older.forEach(node -> checks.add(new Check(
-                node,
-                "all",
-                VerificationReport.SKIPPED,
-                0,
-                0,
-                "it runs 0.4.0; until it is updated, the voters do not compare their state")));
         return new VerificationReport(
                 id, replies.byNode().values().stream().anyMatch(Progress::running), checks, replies.missing());
     }

@@ -25,11 +25,10 @@ public final class FakeBackups implements BackupService {
 
     @Override
     public CompletionStage<State> fix() {
-        return CompletableFuture.completedFuture(new Fixed(2, 7, SETS, List.of()));
+        return CompletableFuture.completedFuture(new Fixed(7, SETS, List.of()));
     }
 
-    private record Fixed(int format, long index, Map<String, Map<String, String>> sets, List<String> tables)
-            implements State {
+    private record Fixed(long index, Map<String, Map<String, String>> sets, List<String> tables) implements State {
         @Override
         public TablePage page(String table, byte[] from) {
             throw new UnsupportedOperationException("there are no tables");

@@ -63,7 +63,7 @@ class PolicyBackupTest {
 
             List<TablePage> pages = new ArrayList<>();
             try (SavedState saved =
-                    SavedState.of(result(CoreLog.get(cluster.system(0)).fix()), BackupLine.FORMAT)) {
+                    SavedState.of(result(CoreLog.get(cluster.system(0)).fix()))) {
                 // What changes while the pages are read is in none of them.
                 result(state.put("saved", "too late", end));
                 result(log.writeRows(put(spend, Row.counts(99)), ClusterLog.TIMEOUT));

@@ -28,17 +28,7 @@ public final class NodeFakes implements FakeNode.Feature {
         node.provide(BackupService.class, node.provide(FakeBackups.class, new FakeBackups()));
         node.provide(BackupModule.Schedules.class, () -> new BackupsReport(List.of()));
         node.provide(ExplainService.class, new NoExplanations());
-        node.provide(VerificationResource.Cluster.class, new VerificationResource.Cluster() {
-            @Override
-            public List<String> older() {
-                return List.of();
-            }
-
-            @Override
-            public CompletionStage<?> compare(String id) {
-                return CompletableFuture.completedFuture(true);
-            }
-        });
+        node.provide(VerificationResource.Voters.class, id -> CompletableFuture.completedFuture(true));
         node.provide(
                 StatusModule.Sources.class,
                 new StatusModule.Sources(

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ErrorsReport(
         List<Group> groups, int total, List<String> missing, List<String> unknown, List<String> warnings) {
-    public ErrorsReport {
-        warnings = Objects.requireNonNullElse(warnings, List.of()); // release 0.4.0 sends none
-    }
     /**
      * @param type a problem type such as {@code no-route}, {@code upstream-response} or {@code reset}
      * @param status 0 for a reset

@@ -16,9 +16,6 @@ public record VerificationReport(String id, boolean running, List<Check> checks,
     /** The check has failed for another reason than damage. */
     public static final String INCOMPLETE = "incomplete";
 
-    /** A node of release 0.4.0 cannot take part. */
-    public static final String SKIPPED = "skipped";
-
     /**
      * @param part {@code log}, {@code configuration}, {@code usage}, {@code errors}, {@code audit}, {@code sessions}, {@code cores}, {@code cache},
      *     {@code comparison} or {@code all}

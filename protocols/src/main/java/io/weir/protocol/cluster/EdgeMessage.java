@@ -30,7 +30,7 @@ public sealed interface EdgeMessage extends ClusterMessage {
     /**
      * An edge node looks for a home. The reply is {@link Offer} or {@link Rejected}.
      *
-     * @param roles null before release 0.5.0
+     * @param roles null from a release before 0.5.0, which is rejected at its first heartbeat
      */
     record Find(String edge, @Nullable List<String> roles) implements EdgeMessage {}
 

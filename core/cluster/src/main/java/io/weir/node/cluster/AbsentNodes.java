@@ -106,10 +106,8 @@ public final class AbsentNodes implements Extension {
     }
 
     private void publish(String id, String name, boolean forGood) {
-        if (Members.of(system).allAtLeast(Release.V0_5_0)) {
-            long until = forGood ? Absences.FOR_GOOD : System.currentTimeMillis() + CutOffNodes.EDGE_LISTED.toMillis();
-            entries.publish(id, until + " " + name);
-        }
+        long until = forGood ? Absences.FOR_GOOD : System.currentTimeMillis() + CutOffNodes.EDGE_LISTED.toMillis();
+        entries.publish(id, until + " " + name);
     }
 
     private static Absences.Node node(Members members, Member member) {

@@ -108,13 +108,13 @@ public final class EdgeRoster implements Extension {
     }
 
     private void onMessage(EdgeMessage message) {
-        if (message instanceof EdgeMessage.Heartbeat beat && !Release.V0_4_0.isReachedBy(member(beat.edge()))) {
+        if (message instanceof EdgeMessage.Heartbeat beat && !Release.V0_5_0.isReachedBy(member(beat.edge()))) {
             new Effects()
                     .send(
                             beat.edge().address(),
                             new EdgeMessage.Rejected(
                                     system.address().toString(),
-                                    "it runs release 0.3.0 (expected 0.4.0 or newer); update it"));
+                                    "it runs release 0.4.0 or older (expected 0.5.0 or newer); update it"));
         } else {
             state.onMessage(message, System.nanoTime());
         }

@@ -353,8 +353,7 @@ public final class Members {
     }
 
     /**
-     * Whether regions are in effect: this node and all members have one. No release before 0.5.0 is then among the members. Nodes
-     * learn of a change at different times.
+     * Whether regions are in effect: this node and all members have one. Nodes learn of a change at different times.
      */
     public boolean hasRegions() {
         return !region.isEmpty();
@@ -403,21 +402,18 @@ public final class Members {
 
     /**
      * The members that share what they observe of endpoints: those with this node's {@link #configuredRegion}. Unlike {@link #near},
-     * this stays so when a member without a region joins, because nodes must not judge endpoints that they cannot reach. Release
-     * 0.4.0 expects the reports of all.
+     * this stays so when a member without a region joins, because nodes must not judge endpoints that they cannot reach.
      */
     public Members observers() {
         String own = configuredRegion(self);
-        return members.stream().allMatch(Release.V0_5_0::isReachedBy)
-                ? new Members(
-                        self,
-                        where(member -> configuredRegion(member).equals(own)),
-                        unreachable,
-                        leader,
-                        ended,
-                        voters,
-                        knowsEdges)
-                : this;
+        return new Members(
+                self,
+                where(member -> configuredRegion(member).equals(own)),
+                unreachable,
+                leader,
+                ended,
+                voters,
+                knowsEdges);
     }
 
     private static Optional<String> roleValue(Member member, String prefix) {

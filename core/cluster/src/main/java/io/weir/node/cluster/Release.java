@@ -9,9 +9,9 @@ import org.apache.pekko.cluster.Member;
  * also counts as each earlier one. Features use {@link Members#allAtLeast}.
  */
 public enum Release {
-    /** Its nodes require these roles of each member. */
-    V0_4_0("quiet", "serves-edges", "refreshes", "log"),
-    V0_5_0("release:0.5.0");
+    /** Its nodes require the first four roles of each member, and use what the release has added only if all have the last. */
+    V0_5_0("quiet", "serves-edges", "refreshes", "log", "release:0.5.0"),
+    V0_6_0("release:0.6.0");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> roles;

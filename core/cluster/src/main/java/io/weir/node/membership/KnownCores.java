@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code cores} in the data directory, by which a node finds its cluster when the seeds are gone. It has the id of the
- * cluster, and then the address of another core node on each line. The id and a seal precede that, since release 0.4.0 takes the first
- * line for the id and skips what is no address.
+ * cluster, and then the address of another core node on each line. The id and a seal precede that. Release 0.4.0 and older wrote
+ * neither.
  */
 public record KnownCores(String cluster, List<String> addresses) {
     static final KnownCores NONE = new KnownCores("", List.of());

@@ -5,7 +5,7 @@ import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Release;
-import io.weir.node.log.LogStatus;
+import io.weir.node.log.TableFiles;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node from sharing a cluster with a release before 0.4.0, which has no log. Old core nodes are removed from a cluster that has a
- * log. Otherwise the newcomer gives way. Old edge nodes are rejected by the {@link EdgeRoster}.
+ * Keeps this node from sharing a cluster with a release before 0.5.0. Old core nodes are removed from a cluster that has been updated.
+ * Otherwise the newcomer gives way. Old edge nodes are rejected by the {@link EdgeRoster}.
  */
 public final class ReleaseGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseGuard.class);
@@ -26,14 +26,18 @@ public final class ReleaseGuard {
     /**
      * Call when this node has joined. From then on, it removes old nodes that join.
      *
-     * @throws IllegalStateException if a member is too old, and this node has no log
+     * @throws IllegalStateException if a member is too old, and the cluster has never been without such members
      */
     public static void start(ActorSystem<?> system) {
-        boolean hasLog = CoreLog.get(system).status().filter(LogStatus::hasLog).isPresent();
+        // The log switches to checksums when all members and voters run 0.5.0 or later.
+        boolean wasUpdated = CoreLog.get(system)
+                .tableFiles()
+                .filter(TableFiles::usesChecksums)
+                .isPresent();
         List<Member> old = tooOld(system);
-        if (!hasLog && !old.isEmpty()) {
+        if (!wasUpdated && !old.isEmpty()) {
             throw new IllegalStateException(problem(old.get(0))
-                    + "; update all nodes to 0.4.0 first, or stop them all before you start this release");
+                    + "; update all nodes to 0.5.0 first, or stop them all before you start this release");
         }
         CoreRole.onTake(
                 system,
@@ -47,11 +51,11 @@ public final class ReleaseGuard {
 
     private static List<Member> tooOld(ActorSystem<?> system) {
         return Members.of(system).expected().stream()
-                .filter(member -> !Release.V0_4_0.isReachedBy(member))
+                .filter(member -> !Release.V0_5_0.isReachedBy(member))
                 .toList();
     }
 
     private static String problem(Member member) {
-        return "the member " + Members.name(member) + " runs release 0.3.0 or older (expected 0.4.0 or newer)";
+        return "the member " + Members.name(member) + " runs release 0.4.0 or older (expected 0.5.0 or newer)";
     }
 }

@@ -4,7 +4,6 @@ import io.weir.node.audit.AuditRows.Kind;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.Release;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -31,8 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The replicated entries of all nodes. New and restored entries arrive in a set of the log, which is in the heap. One node moves them to
- * a table on disk in batches, and evicts the oldest. Nodes of release 0.4.0 store that table but list only the set, so nothing moves
- * while one of them is a member. Thread-safe.
+ * a table on disk in batches, and evicts the oldest. Thread-safe.
  */
 final class AuditStore {
     /** Entries have 0.4 to 2 KB. */
@@ -116,19 +114,14 @@ final class AuditStore {
     }
 
     /** Whether this node has to move or evict entries. */
-    boolean isDue() {
-        int count = recent.size();
-        return count >= MIN_BATCH && Members.of(system).leads() && (count > EVICT_ABOVE || allReadTheTable());
-    }
-
-    private boolean allReadTheTable() {
-        return Members.of(system).allAtLeast(Release.V0_5_0);
+    private boolean isDue() {
+        return recent.size() >= MIN_BATCH && Members.of(system).leads();
     }
 
     /** Returns whether it has to be repeated. Blocks. */
     private boolean move() {
         while (isDue()) {
-            Command command = plan(unmoved(), AuditRows.index(log.table(AuditRows.TABLE)), allReadTheTable());
+            Command command = plan(unmoved(), AuditRows.index(log.table(AuditRows.TABLE)));
             if (command.changes().isEmpty() && command.rows().isEmpty()) {
                 return false;
             }
@@ -150,19 +143,18 @@ final class AuditStore {
      * One command, so that each entry is in the set or in the table at any time. If two nodes write it, the second changes nothing.
      *
      * @param archived the index of the table. Its entries are never replaced
-     * @param moves false to only evict
      */
-    static Command plan(NavigableMap<String, Recent> recent, NavigableMap<String, Kind> archived, boolean moves) {
+    static Command plan(NavigableMap<String, Recent> recent, NavigableMap<String, Kind> archived) {
         NavigableMap<String, Kind> all = new TreeMap<>(archived);
         recent.forEach((id, entry) -> all.putIfAbsent(id, entry.kind()));
         Set<String> evicted = all.size() > EVICT_ABOVE ? toEvict(all, MAX_ENTRIES) : Set.of();
         List<Row> rows = new ArrayList<>();
         evicted.stream().filter(archived::containsKey).forEach(id -> rows.addAll(AuditRows.removal(id)));
         List<Change> removals = new ArrayList<>();
-        int room = moves ? MAX_BATCH : 0;
+        int room = MAX_BATCH;
         for (Map.Entry<String, Recent> entry : recent.entrySet()) {
             String id = entry.getKey();
-            if (evicted.contains(id) || moves && archived.containsKey(id)) {
+            if (evicted.contains(id) || archived.containsKey(id)) {
                 removals.add(Change.put(AuditRows.SET, id, ""));
             } else if (room > 0 && AuditRows.fits(id)) {
                 room--;

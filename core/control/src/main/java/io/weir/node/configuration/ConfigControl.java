@@ -5,9 +5,7 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.Release;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
@@ -110,9 +108,7 @@ public final class ConfigControl implements ConfigService {
 
     /** Follows {@code weir.node.document}, if it is set. */
     public void watchStartFile(NodeSettings settings) {
-        startFile = settings.document()
-                .map(file -> new StartFile(
-                        file, settings, this, () -> Members.of(system).allAtLeast(Release.V0_5_0)));
+        startFile = settings.document().map(file -> new StartFile(file, settings, this));
         startFile.ifPresent(file -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, file::poll));
     }
 

@@ -12,20 +12,17 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
-import io.weir.node.support.PrivateFiles;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.SealedFile;
 import io.weir.node.support.WatchedFiles;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,9 +38,6 @@ public final class StartFile {
     /** Has the hash of the text that was applied last, so that a restart does not undo later changes over the admin API. */
     private final SealedFile applied;
 
-    /** Whether all members run 0.5.0. An earlier release would take a sealed hash for that of another text. */
-    private final BooleanSupplier updated;
-
     /** The content of {@link #applied}; null until it has been read. */
     private @Nullable String appliedHash;
 
@@ -53,8 +47,7 @@ public final class StartFile {
     /** The hash of {@code main} when the change was noticed. A repeated attempt replaces no later text. */
     private Optional<String> base = Optional.empty();
 
-    public StartFile(Path file, NodeSettings settings, ConfigService config, BooleanSupplier updated) {
-        this.updated = updated;
+    public StartFile(Path file, NodeSettings settings, ConfigService config) {
         this.file = file;
         this.always = settings.documentMode() == NodeSettings.DocumentMode.ALWAYS;
         this.config = config;
@@ -204,12 +197,7 @@ public final class StartFile {
 
     private synchronized void remember(String hash) throws IOException {
         appliedHash = hash;
-        byte[] content = hash.getBytes(StandardCharsets.US_ASCII);
-        if (updated.getAsBoolean()) {
-            applied.write(content);
-        } else {
-            PrivateFiles.replace(applied.path(), ByteBuffer.wrap(content));
-        }
+        applied.write(hash.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Returns whether the hash of the applied text is intact. */

@@ -34,7 +34,6 @@ public final class ConsumerEdits {
 
     private final Table table;
     private final Configured configured;
-    private final boolean assignsIds;
 
     /** An id is no secret. */
     private final SplittableRandom ids = new SplittableRandom(SEEDS.nextLong());
@@ -63,9 +62,7 @@ public final class ConsumerEdits {
         }
     }
 
-    /** @param assignsIds whether all nodes can read ids */
-    ConsumerEdits(Table table, Configured configured, boolean assignsIds) {
-        this.assignsIds = assignsIds;
+    ConsumerEdits(Table table, Configured configured) {
         this.table = table;
         this.configured = configured;
     }
@@ -143,7 +140,7 @@ public final class ConsumerEdits {
             set(former.get(), Row.NONE);
             return id;
         }
-        return assignsIds ? HexFormat.of().toHexDigits(ids.nextLong(), Consumer.ID_LENGTH) : "";
+        return HexFormat.of().toHexDigits(ids.nextLong(), Consumer.ID_LENGTH);
     }
 
     /** The name of the consumer that has the value, unless that is this name. */
@@ -221,7 +218,7 @@ public final class ConsumerEdits {
             putTeam(name, Row.NONE);
         }
         set(DeletedIds.byName(name), deleted.id().isEmpty() ? Row.NONE : DeletedIds.value(deleted.id()));
-        if (!Consumer.hasSignedUp(name) && (assignsIds || !deleted.id().isEmpty())) {
+        if (!Consumer.hasSignedUp(name)) {
             DeletedIds.byExternalId(deleted).ifPresent(former -> set(former, DeletedIds.value(deleted.id())));
         }
     }
@@ -229,11 +226,6 @@ public final class ConsumerEdits {
     /** With the changes so far. */
     public PortalRows portalRows() {
         return new PortalRows(this::row);
-    }
-
-    /** False while a member runs release 0.4.0, which ignores teams. */
-    public boolean allReadTeams() {
-        return assignsIds;
     }
 
     /** An empty array removes it. */

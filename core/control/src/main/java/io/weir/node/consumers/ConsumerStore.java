@@ -26,7 +26,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -67,9 +66,6 @@ public final class ConsumerStore {
     /** What it needs of the replicated log. */
     public interface Log {
 
-        /** Whether no member runs release 0.4.0, which would count a consumer with an id under its name. */
-        boolean allReadIds();
-
         CompletionStage<Void> catchUp(Duration timeout);
 
         CompletionStage<Optional<Position>> write(Command command, Duration timeout);
@@ -77,13 +73,8 @@ public final class ConsumerStore {
         /** Completes with the nodes that have not applied it in time. */
         CompletionStage<List<String>> missing(Position position);
 
-        static Log of(ClusterLog log, BooleanSupplier allReadIds) {
+        static Log of(ClusterLog log) {
             return new Log() {
-                @Override
-                public boolean allReadIds() {
-                    return allReadIds.getAsBoolean();
-                }
-
                 @Override
                 public CompletionStage<Void> catchUp(Duration timeout) {
                     return log.catchUp(timeout);
@@ -288,7 +279,7 @@ public final class ConsumerStore {
 
     /** Completes when a majority has it. A node that does not confirm it delays the responses, and not the next batch. */
     private CompletionStage<Void> attempt(List<Waiting<?>> batch, int number) {
-        ConsumerEdits edits = new ConsumerEdits(consumers.table(), configured(), log.allReadIds());
+        ConsumerEdits edits = new ConsumerEdits(consumers.table(), configured());
         List<java.util.function.Consumer<List<String>>> ends =
                 batch.stream().map(waiting -> waiting.stage(edits)).toList();
         return log.write(observer.with(edits.command(), edits.edits()), TIMEOUT)

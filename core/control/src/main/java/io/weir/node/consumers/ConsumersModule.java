@@ -1,8 +1,6 @@
 package io.weir.node.consumers;
 
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Release;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -24,8 +22,7 @@ public final class ConsumersModule implements NodeModule {
                 ConsumerStore.class,
                 new ConsumerStore(
                         stored,
-                        ConsumerStore.Log.of(
-                                log, () -> Members.of(node.system()).allAtLeast(Release.V0_5_0)),
+                        ConsumerStore.Log.of(log),
                         () -> node.snapshots().current().document().consumers(),
                         key -> node.get(ConsumerStore.KeyCheck.class).problem(key),
                         node.blocking()));

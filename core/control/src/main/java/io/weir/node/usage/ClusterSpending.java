@@ -3,7 +3,6 @@ package io.weir.node.usage;
 import io.weir.node.admin.AdminException;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.NodeScope;
-import io.weir.node.cluster.Release;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -64,7 +63,6 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     private static final int COST = 4;
 
-    private final NodeScope scope;
     private final NodeCalls calls;
     private final ClusterLog log;
     private final ConsumerKeys keys;
@@ -81,7 +79,7 @@ public final class ClusterSpending implements Spending, SpendReports {
     private record Place(String table, String key) {}
 
     public ClusterSpending(ActorSystem<?> system, NodeCalls calls, ConsumerKeys keys, InstantSource clock) {
-        scope = NodeScope.of(system);
+        NodeScope scope = NodeScope.of(system);
         this.calls = calls;
         this.keys = keys;
         this.clock = clock;
@@ -196,19 +194,12 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     @Override
     public CompletionStage<SpendReport> completeReport(Query query) {
-        // Nodes of 0.4.0 cannot be asked to write. Beside them, the report is about a second behind.
-        boolean asks = scope.members().allAtLeast(Release.V0_5_0);
-        return calls.survey(node -> (asks ? calls.call(node, FLUSH, true, FLUSH_TIMEOUT) : isReachable(node))
+        return calls.survey(node -> calls.call(node, FLUSH, true, FLUSH_TIMEOUT)
                         .thenCompose(written -> written
                                 ? CompletableFuture.completedFuture(true)
                                 : CompletableFuture.failedFuture(new IOException(node + " has unwritten counts"))))
                 .thenCompose(replies -> calls.withCutOff(replies.missing()))
                 .thenCompose(missing -> report(query).thenApply(report -> report.withMissing(missing)));
-    }
-
-    private CompletionStage<Boolean> isReachable(String name) {
-        return CompletableFuture.completedFuture(
-                calls.nodes().stream().anyMatch(node -> node.name().equals(name) && node.reachable()));
     }
 
     @Override

@@ -497,7 +497,7 @@ public final class ClusterUsage implements AutoCloseable {
         return true;
     }
 
-    /** Backups have no other place for a loss that release 0.4.0 would read. */
+    /** The format of backups has no other place for a loss. */
     private static Crash asCrash(UsageStore.Segment lost) {
         return new Crash(
                 Crash.DAMAGED_DISK,

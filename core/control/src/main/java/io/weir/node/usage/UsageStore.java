@@ -24,7 +24,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -92,12 +91,8 @@ final class UsageStore {
     /** A position in the changes of one store since it was opened. */
     record Cursor(long epoch, long sequence) {}
 
-    /** @param lost all that the node has lost, if that has grown since the cursor. Release 0.4.0 sends none */
-    record Listing(List<Segment> segments, Cursor next, boolean more, List<Segment> lost) {
-        Listing {
-            lost = Objects.requireNonNullElse(lost, List.of());
-        }
-    }
+    /** @param lost all that the node has lost, if that has grown since the cursor */
+    record Listing(List<Segment> segments, Cursor next, boolean more, List<Segment> lost) {}
 
     /** Takes the counts of a report. */
     interface Reader {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.audit.AuditRows.Kind;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.Release;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -71,45 +70,15 @@ class AuditStoreTest {
     }
 
     @Test
-    void entriesMoveWhenTheLastMemberThatCannotListThemHasLeft() throws IOException {
-        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            cluster.grow(Release.ownRoles().stream()
-                    .filter(role -> !role.equals("release:0.5.0"))
-                    .collect(Collectors.joining(", ", "pekko.cluster.roles = [", "]")));
-            ClusterLog log = ClusterLog.get(cluster.system(0));
-            AuditStore store = new AuditStore(cluster.system(0));
-            log.subscribe(AuditRows.SET, store::changed).toCompletableFuture().join();
-            write(log, 0, 200);
-            assertThat(store.isDue()).isFalse();
-            assertThat(set(log)).hasSize(200);
-
-            cluster.stop(1);
-            Await.until(() -> "an empty set", () -> set(log).isEmpty());
-            assertThat(store.entries(ids -> ids)).hasSize(200);
-        }
-    }
-
-    @Test
-    void besideAnOldNodeEntriesAreOnlyEvicted() {
-        assertThat(AuditStore.plan(recent(ids(0, 11_000)), new TreeMap<>(), false)
-                        .changes())
-                .isEmpty();
-
-        Command command = AuditStore.plan(recent(ids(0, 11_001)), new TreeMap<>(), false);
-        assertThat(command.changes()).map(Change::id).isEqualTo(ids(0, 1_001));
-        assertThat(command.rows()).isEmpty();
-    }
-
-    @Test
     void anEntryOfTheTableIsNotReplaced() {
-        Command command = AuditStore.plan(recent(List.of("a")), new TreeMap<>(Map.of("a", Kind.OTHER)), true);
+        Command command = AuditStore.plan(recent(List.of("a")), new TreeMap<>(Map.of("a", Kind.OTHER)));
 
         assertThat(command).isEqualTo(Command.of(AuditRows.SET, Map.of("a", "")));
     }
 
     @Test
     void anIdThatIsTooLongForAKeyStaysInTheSet() {
-        Command command = AuditStore.plan(recent(List.of("a".repeat(Row.MAX_KEY_BYTES), "b")), new TreeMap<>(), true);
+        Command command = AuditStore.plan(recent(List.of("a".repeat(Row.MAX_KEY_BYTES), "b")), new TreeMap<>());
 
         assertThat(command.changes()).map(Change::id).containsExactly("b");
     }

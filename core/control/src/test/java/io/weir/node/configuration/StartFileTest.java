@@ -22,8 +22,8 @@ class StartFileTest {
     @TempDir
     private Path dataDir;
 
-    private static StartFile open(NodeSettings settings, boolean updated) {
-        return new StartFile(Path.of("weir.yaml"), settings, new FakeNode(), () -> updated);
+    private static StartFile open(NodeSettings settings) {
+        return new StartFile(Path.of("weir.yaml"), settings, new FakeNode());
     }
 
     @Test
@@ -31,14 +31,13 @@ class StartFileTest {
         NodeSettings settings = NodeSettingsReader.read(
                 new SettingSources(Optional.empty(), List.of("weir.node.data-dir=" + dataDir), Map.of(), "lone"));
         Path file = Files.writeString(dataDir.resolve("applied-document"), APPLIED);
-        assertThat(open(settings, false).wasApplied(APPLIED)).isTrue();
-        assertThat(file).as("release 0.4.0 can read it").hasContent(APPLIED);
-        assertThat(open(settings, true).wasApplied(Sha256.hex("another"))).isFalse();
+        assertThat(open(settings).wasApplied(APPLIED)).isTrue();
+        assertThat(open(settings).wasApplied(Sha256.hex("another"))).isFalse();
         assertThat(file).content().startsWith("#weir1 ");
 
         DamageTrials.run(dataDir, file, false, check -> StartFile.verify(dataDir, check), () -> {
-            assertThat(open(settings, true).wasApplied(APPLIED)).isTrue();
-            return !open(settings, true).wasApplied(Sha256.hex("another"));
+            assertThat(open(settings).wasApplied(APPLIED)).isTrue();
+            return !open(settings).wasApplied(Sha256.hex("another"));
         });
     }
 }

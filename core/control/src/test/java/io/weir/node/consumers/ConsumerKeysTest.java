@@ -97,15 +97,6 @@ class ConsumerKeysTest {
     }
 
     @Test
-    void besideAnOlderNodeNothingNewIsStored() {
-        log.allReadIds = false;
-
-        assertThat(put("acme", "cus_1")).isEqualTo("acme");
-        delete("acme");
-        assertThat(log.scan(Row.NONE, 1)).isEmpty();
-    }
-
-    @Test
     void theLastHolderKeepsThePlainNameUntilAnotherHasIt() {
         String first = put("acme", "");
         delete("acme");

@@ -27,9 +27,6 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
     private final AtomicLong version = new AtomicLong();
     public final StoredConsumers stored = new StoredConsumers(() -> this, version::get);
 
-    /** False stands for a cluster with a node of release 0.4.0. */
-    public volatile boolean allReadIds = true;
-
     private final ConsumerStore.KeyCheck keyCheck;
 
     /** Accepts any signature key. */
@@ -39,11 +36,6 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
 
     public TestConsumers(ConsumerStore.KeyCheck keyCheck) {
         this.keyCheck = keyCheck;
-    }
-
-    @Override
-    public boolean allReadIds() {
-        return allReadIds;
     }
 
     public ConsumerStore store(Supplier<List<Consumer>> configured) {

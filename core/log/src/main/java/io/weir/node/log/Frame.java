@@ -72,7 +72,7 @@ public sealed interface Frame {
     /**
      * The rows with these keys, or with a limit those from the first key on.
      *
-     * @param atLeast above 0, any voter replies that has applied this index. Otherwise, and in release 0.4.0, only the leader does
+     * @param atLeast above 0, any voter replies that has applied this index. Otherwise only the leader does
      */
     record Select(long id, String table, byte[] keys, int limit, long atLeast) implements Call {}
 

@@ -56,7 +56,7 @@ public final class Housekeeping {
     /**
      * Each voter asks for a comparison when it starts. After that, the leader does so at most once an hour.
      *
-     * @param updated whether all members and voters are present, and have this release
+     * @param updated whether all members and voters are present, and can read tables with checksums
      */
     Optional<Command> next(
             Entries entries, Group group, String self, boolean leads, BooleanSupplier updated, long nowMillis) {

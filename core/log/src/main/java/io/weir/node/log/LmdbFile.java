@@ -23,7 +23,7 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 
-/** A table as release 0.4.0 stores it: one file of LMDB, without checksums. It is in use until no such node is left. */
+/** A table as release 0.4.0 stores it: one file of LMDB, without checksums. It is in use until all members and voters have been updated. */
 final class LmdbFile implements TableFile {
     /** Only reserves addresses. It bounds the size of a table. */
     private static final long MAX_BYTES = 16L << 30;

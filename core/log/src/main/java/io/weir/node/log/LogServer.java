@@ -103,7 +103,7 @@ public final class LogServer {
             return "";
         }
 
-        /** Whether all members run this release or a later one. */
+        /** Whether all members can read tables with checksums. A node that has joined a cluster of 0.4.0 by mistake must not convert it. */
         default boolean isClusterUpdated() {
             return true;
         }

@@ -80,7 +80,7 @@ public interface TableDisk {
     /** Moves the damaged files to where an operator finds them. Their other rows can still be read for a while, as after {@link #retain}. */
     void setDamagedAside() throws IOException;
 
-    /** Gives checksums to all bases, soon. Nodes of release 0.4.0 cannot fetch them after that. Never blocks. */
+    /** Gives checksums to all bases, soon. Never blocks. */
     void useChecksums();
 
     List<Base> bases();

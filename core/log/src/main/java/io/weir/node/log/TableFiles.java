@@ -134,6 +134,11 @@ public final class TableFiles implements TableDisk {
         return damaged.values().stream().findFirst();
     }
 
+    /** Whether {@link #useChecksums} has been called. Tables may still wait for their conversion. */
+    public boolean usesChecksums() {
+        return usesChecksums.get();
+    }
+
     /** The tables that are still in files of release 0.4.0. */
     public List<String> withoutChecksums() {
         return bases.stream()

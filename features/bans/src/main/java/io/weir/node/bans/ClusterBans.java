@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 /** Keeps the {@link Bans} in the cluster's log. It belongs to the {@link NodeScope}, so bans hold while the node joins again. */
 final class ClusterBans implements BanStore {
-    /** Part of the stored format. Nodes of release 0.4.0 reject the policy, so nothing is written while one of them is a member. */
+    /** Part of the stored format. */
     private static final String SET = "bans";
 
     private final ClusterLog log;

@@ -145,7 +145,7 @@ final class BatchWriter {
         });
         number(pongs.spent().first()).list(pongs.spent().keys(), this::key);
         flag(pongs.spent().complete());
-        number(0); // an empty list, which release 0.4.0 expects
+        number(0); // an empty list, which release 0.5.0 expects
     }
 
     private BatchWriter owner(CopyMessage message) {

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A time in which a receiver gets nothing, at its own request. It is stored, so that the next node that delivers keeps to it. It belongs
- * to the name and the URL, so a new URL ends it. Nodes of release 0.4.0 store the rows and do not read them.
+ * to the name and the URL, so a new URL ends it.
  *
  * @param untilMillis 0 after an operator has ended it
  */

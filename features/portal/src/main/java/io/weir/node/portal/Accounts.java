@@ -3,7 +3,6 @@ package io.weir.node.portal;
 import io.weir.node.auth.Revocations;
 import io.weir.node.consumers.ConsumerEdits;
 import io.weir.node.consumers.PortalRows;
-import io.weir.protocol.http.Problem;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -15,9 +14,6 @@ import java.util.stream.Collectors;
 
 /** Finds the account of a call, and stores its changes. Nothing is cached, so a removal holds from the next call on. */
 final class Accounts {
-    private static final Problem MIXED_RELEASES =
-            PortalFilter.UNAVAILABLE.withDetail("Accounts can be shared when the operator has finished an update.");
-
     private static final String JOINED = "joined by the company claim";
 
     private final PortalServices services;
@@ -110,11 +106,6 @@ final class Accounts {
     private boolean put(ConsumerEdits edits, Account account, Team team) {
         String name = account.consumer().name();
         Team before = Team.read(edits.portalRows().team(name));
-        if (!edits.allReadTeams()
-                && before.members().isEmpty()
-                && !team.members().isEmpty()) {
-            throw new Refusal(MIXED_RELEASES);
-        }
         ConsumerEdits.Effect effect = services.store.put(edits, account.consumer());
         if (effect != ConsumerEdits.Effect.CREATED) {
             String removal = before.invitations().stream()

@@ -121,7 +121,7 @@ class ClusterBillsTest {
             ConsumerKeys keys = new ConsumerKeys(stored, configured);
             store = new ConsumerStore(
                     stored,
-                    ConsumerStore.Log.of(shared, () -> true),
+                    ConsumerStore.Log.of(shared),
                     configured,
                     key -> Optional.empty(),
                     ForkJoinPool.commonPool());

@@ -93,7 +93,7 @@ class ClusterEventsTest {
             events.start(log::caughtUp);
             ConsumerStore store = new ConsumerStore(
                     stored,
-                    ConsumerStore.Log.of(log, () -> true),
+                    ConsumerStore.Log.of(log),
                     () -> snapshots.current().document().consumers(),
                     key -> Optional.empty(),
                     ForkJoinPool.commonPool());

@@ -167,7 +167,6 @@ class PortalTest {
     @AfterEach
     void reset() {
         ahead = Duration.ZERO;
-        consumers.allReadIds = true;
     }
 
     @AfterAll
@@ -651,14 +650,6 @@ class PortalTest {
         call("cal", "POST invitation/accept", spare, 403);
         call("dot", "POST invitation/accept", spare, 200);
         call("cal", "POST invitation/accept", invite("bea", ""), 200);
-    }
-
-    @Test
-    void teamsWaitForTheLastNodeOfThePreviousRelease() {
-        consumers.allReadIds = false;
-        String consumer = signUp("wes");
-        call("wes", "POST team/invitations", "", 503);
-        assertThat(consumers.stored.portalRows().team(consumer)).isEmpty();
     }
 
     @Test

@@ -9,12 +9,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
-import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import ch.qos.logback.core.spi.FilterReply;
 import io.weir.config.model.EnumNames;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +55,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
         appender.setContext(loggers);
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
-        appender.addFilter(new RemovedMessages());
         appender.addFilter(repeats);
         appender.start();
         Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -113,20 +109,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static void limit(LoggerContext loggers, Level level, String... pekkoNames) {
         for (String name : pekkoNames) {
             loggers.getLogger("org.apache.pekko." + name).setLevel(level);
-        }
-    }
-
-    /** A node of release 0.4.0 that has run beside 0.3.0 sends messages for that release until it stops. Dropping them is no error. */
-    private static final class RemovedMessages extends Filter<ILoggingEvent> {
-        private static final Pattern MANIFEST =
-                Pattern.compile("\\[io\\.weir\\.protocol\\.cluster\\.(Entry|ConfigAgent|ConfigWriter)Message\\$");
-
-        @Override
-        public FilterReply decide(ILoggingEvent event) {
-            return event.getLoggerName().equals("org.apache.pekko.remote.artery.Deserializer")
-                            && MANIFEST.matcher(event.getFormattedMessage()).find()
-                    ? FilterReply.DENY
-                    : FilterReply.NEUTRAL;
         }
     }
 }

@@ -178,7 +178,6 @@ public final class ClusterRegistrations implements RegistrationService {
 
     @Override
     public CompletionStage<ReplicationResult> put(Registration registration) {
-        // Release 0.4.0 reads the region as a part of the zone, and so prefers the endpoint nowhere.
         String region = registration.endpoint().region();
         return entries.put(
                 id(registration),

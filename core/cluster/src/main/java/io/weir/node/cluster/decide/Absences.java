@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class Absences {
     public static final long FOR_GOOD = Long.MAX_VALUE;
 
-    /** A node remembers a removal until the log has it. That does not happen while a node of 0.4.0 is a member. */
+    /** A node remembers a removal until the log has it. */
     static final long NOTED_MILLIS = 60_000;
 
     private final Map<String, Absence> noted = new HashMap<>();

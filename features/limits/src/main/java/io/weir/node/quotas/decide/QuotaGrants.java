@@ -26,7 +26,7 @@ public record QuotaGrants(String version, String resets, Map<Long, Margin> margi
 
     public static final String RESETS = "resets";
 
-    /** Release 0.4.0 reads this entry as that of a run whose amounts are 0. */
+    /** It is stored like the entry of a run whose amounts are 0. */
     public static final String MARGINS = "0";
 
     /** The least margin is the quota divided by this. */
