@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,7 +66,7 @@ class ProcessUpdateTest {
               - { name: model, match: { path: /chat/completions }, policies: [keys, month, monthly, prepaid], to: model }
               - { name: app, match: { path: /app }, to: app }
             """;
-    private static final String CONFIGURATION_OF_0_3_0 =
+    private static final String ONE_QUOTA =
             """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
@@ -120,15 +121,19 @@ class ProcessUpdateTest {
                         () -> get(cluster, 0, "/once", spent.incrementAndGet()).status() == 200);
                 assertThat(clients.lost()).isEmpty();
                 assertThat(clients.answered()).isPositive();
+                for (int node = 0; node < NODES; node++) {
+                    assertThat(cluster.node(node).output()).doesNotContain("Failed to deserialize");
+                }
             }
         }
     }
 
-    /** The nodes of 0.4.0 that have run beside 0.3.0 are not restarted, so they still have their actors for that release. */
+    /** {@code ReleaseGuardTest} shows the rejection in each run, without a second old release to compile. */
     @Test
-    void aClusterOf030RejectsThisReleaseAndIsUpdatedThrough040(@TempDir Path folder) throws Exception {
-        String between = PreviousRelease.V0_4_0.classPath();
-        try (ProcessCluster cluster = start(folder, 3, CONFIGURATION_OF_0_3_0, PreviousRelease.V0_3_0.classPath());
+    @EnabledIf("io.weir.policy.api.testkit.Scale#isLong")
+    void aClusterOf040RejectsThisReleaseAndIsUpdatedThrough050(@TempDir Path folder) throws Exception {
+        String between = PreviousRelease.V0_5_0.classPath();
+        try (ProcessCluster cluster = start(folder, 3, ONE_QUOTA, PreviousRelease.V0_4_0.classPath());
                 RetryingClients clients = clients(cluster, 3)) {
             revoke(cluster, 0, "leaked");
             assertThat(get(cluster, 1, "/quota", 0).status()).isEqualTo(200);
@@ -140,16 +145,16 @@ class ProcessUpdateTest {
                 assertThat(cluster.node(node).awaitEnd(180)).isEqualTo(1);
                 assertThat(cluster.node(node).output())
                         .contains(
-                                "runs release 0.3.0 or older (expected 0.4.0 or newer); update all nodes to 0.4.0 first");
+                                "runs release 0.4.0 or older (expected 0.5.0 or newer); update all nodes to 0.5.0 first");
                 cluster.install(node, between);
                 cluster.startAgain(node);
             }
             cluster.update(0, between);
-            change(cluster, 3, 0, CONFIGURATION_OF_0_3_0, "in the log");
+            change(cluster, 3, 0, ONE_QUOTA, "between");
 
             for (int node = 0; node < 3; node++) {
                 cluster.update(node);
-                change(cluster, 3, (node + 1) % 3, CONFIGURATION_OF_0_3_0, "after " + node);
+                change(cluster, 3, (node + 1) % 3, ONE_QUOTA, "after " + node);
                 assertThat(get(cluster, node, "/quota", 0).status()).isEqualTo(200);
                 assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
             }

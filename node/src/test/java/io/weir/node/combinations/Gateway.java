@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A node as a process, with the servers behind it. {@code -Dweir.release=V0_4_0} runs that release in place of the code under test. */
+/** A node as a process, with the servers behind it. {@code -Dweir.release=V0_5_0} runs that release in place of the code under test. */
 final class Gateway implements AutoCloseable {
     static final String ROUTE_SECRET = "secret-of-the-route-0123456789-0123456789";
 

@@ -15,7 +15,6 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A plugin that was compiled against an earlier release links with these classes. */
-@Tag("wire")
+@Tag("process")
 class PolicyApiCompatibilityTest {
     private static final Pattern API = Pattern.compile(
             "io\\.weir\\.(policy\\.api\\..*|protocol\\.http\\.(RequestHead|ParsedResponse|HeaderName|Method|Problem).*"
@@ -50,7 +49,7 @@ class PolicyApiCompatibilityTest {
     @ParameterizedTest
     @MethodSource("io.weir.node.testkit.PreviousRelease#tested")
     void nothingOfTheApiIsRemovedOrChanged(PreviousRelease release, @TempDir Path folder) throws Exception {
-        Path released = Path.of(release.classPath().split(File.pathSeparator)[0]);
+        Path released = release.classes();
         List<JApiCmpArchive> current = new ArrayList<>();
         for (Path classes : Stream.of(Filter.class, Policy.class, Problem.class)
                 .map(Jars::sourceOf)
@@ -64,8 +63,7 @@ class PolicyApiCompatibilityTest {
         options.getFilters().getIncludes().add((ClassFilter)
                 type -> API.matcher(type.getName()).matches());
 
-        List<JApiClass> compared = new JarArchiveComparator(options)
-                .compare(List.of(archive(Jars.pack(released, folder.resolve("released.jar")))), current);
+        List<JApiClass> compared = new JarArchiveComparator(options).compare(List.of(archive(released)), current);
 
         assertThat(compared).extracting(JApiClass::getFullyQualifiedName).contains(Filter.class.getName());
         assertThat(compared.stream().flatMap(PolicyApiCompatibilityTest::breaks))

@@ -95,6 +95,7 @@ public final class JvmChild implements TestNode {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@src/main/dist/jvm/node.args",
                 "-XX:TieredStopAtLevel=1",
+                PreviousRelease.archiveFlag(classPath),
                 "-cp",
                 classPath,
                 "io.weir.node.app.Main");

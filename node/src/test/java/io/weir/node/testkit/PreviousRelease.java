@@ -3,25 +3,36 @@ package io.weir.node.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weir.node.support.Folders;
 import io.weir.policy.api.testkit.Scale;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** An earlier release, compiled from the history of this repository against today's libraries. */
+/**
+ * An earlier release, compiled from the history of this repository against today's libraries. The result stays in the user's cache, in
+ * {@code weir/releases/COMMIT}, where all checkouts and test JVMs share it.
+ */
 public enum PreviousRelease {
+    V0_5_0("8a07d038", "policy-api", "core/*", "features/*", "cli", "kubernetes", "importers"),
     V0_4_0("9ea6379e", "policy-api", "policies/*", "cli", "kubernetes", "importers"),
     V0_3_0("8905c4eb", "policy-api", "policies/*", "cli", "kubernetes"),
     V0_2_0("2b71537a", "policy-api", "policies/*", "cli"),
     V0_1_0("326b5f6");
 
     private static final Path ROOT = Repository.path("");
+    private static final String CLASSES = "classes.jar";
+    private static final String JAVA_HOME = System.getProperty("java.home");
 
     private final String commit;
 
@@ -57,72 +68,152 @@ public enum PreviousRelease {
     }
 
     private Path folder() {
-        return Path.of("target", "releases", commit).toAbsolutePath();
+        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        Path root = cache.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(cache);
+        return root.resolve("weir/releases").resolve(commit).toAbsolutePath();
     }
 
-    /** Its class path. Builds it at the first call in a checkout, and skips the test if the history is missing. */
-    public String classPath() throws IOException, InterruptedException {
-        List<String> libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry ->
-                        entry.endsWith(".jar") && !Path.of(entry).startsWith(ROOT) && !entry.contains("/io/weir/"))
-                .toList();
-        Path done = folder().resolve("done");
-        try (FileChannel lock = ForkLock.open("previous-release")) {
+    /** The jar with the classes of all its modules. Compiles them unless they are cached, and skips the test if the history is missing. */
+    public Path classes() throws IOException {
+        makeOnce(folder(), this::build);
+        return folder().resolve(CLASSES);
+    }
+
+    /** It begins with {@link #classes}. */
+    public String classPath() throws IOException {
+        Path classes = classes();
+        try (Stream<Path> resources = Files.list(folder().resolve("resources"))) {
+            return Stream.of(Stream.of(classes), resources.sorted(), libraries())
+                    .flatMap(paths -> paths)
+                    .map(Path::toString)
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
+    }
+
+    private static Stream<Path> libraries() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> entry.endsWith(".jar") && !entry.contains("/io/weir/"))
+                .map(Path::of)
+                .filter(jar -> !jar.startsWith(ROOT));
+    }
+
+    /**
+     * The JVM flag for the class data archive of a {@link #classPath}. Only the last release has one, because tests start its nodes often.
+     * An archive is valid for one JDK and one set of jars.
+     */
+    static String archiveFlag(String classPath) {
+        if (!classPath.startsWith(last().folder().toString())) {
+            return "-Xshare:auto";
+        }
+        String jars = Stream.of(classPath.split(File.pathSeparator))
+                .map(jar -> jar + new File(jar).lastModified())
+                .collect(Collectors.joining());
+        Path archive = last().folder()
+                .resolve(Hashes.sha256(JAVA_HOME + Runtime.version() + jars).substring(0, 16) + ".jsa");
+        try {
+            makeOnce(archive, work -> {
+                Path file = work.resolve("classes.jsa");
+                String failure = run(
+                        work,
+                        List.of(
+                                JAVA_HOME + "/bin/java",
+                                "@" + Repository.path("node/src/main/dist/jvm/node.args"),
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:ArchiveClassesAtExit=" + file,
+                                "-cp",
+                                classPath,
+                                "io.weir.node.app.Main",
+                                "prepare"));
+                assertThat(failure).isEmpty();
+                return file;
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return "-XX:SharedArchiveFile=" + archive;
+    }
+
+    private interface Maker {
+        /** Returns the file or folder that it has made in the empty folder. */
+        Path make(Path work) throws IOException;
+    }
+
+    /** The target appears as a whole or not at all. Other JVMs wait for the one that makes it. */
+    private static synchronized void makeOnce(Path target, Maker maker) throws IOException {
+        if (Files.exists(target)) {
+            return;
+        }
+        Files.createDirectories(target.getParent());
+        Path work = Path.of(target + ".work");
+        try (FileChannel lock =
+                FileChannel.open(Path.of(target + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
-            if (!Files.exists(done)) {
-                build(String.join(File.pathSeparator, libraries));
-                Files.createFile(done);
+            if (!Files.exists(target)) {
+                Folders.delete(work); // of a JVM that was killed
+                try {
+                    Files.move(maker.make(Files.createDirectory(work)), target, StandardCopyOption.ATOMIC_MOVE);
+                } finally {
+                    Folders.delete(work);
+                }
             }
         }
-        List<String> all = new ArrayList<>(List.of(folder().resolve("classes").toString()));
-        // Each module has its own file of the same name in META-INF/services.
-        try (Stream<Path> folders = Files.find(folder(), 5, (path, any) -> path.endsWith("src/main/resources"))) {
-            folders.map(Path::toString).sorted().forEach(all::add);
-        }
-        all.addAll(libraries);
-        return String.join(File.pathSeparator, all);
     }
 
-    private void build(String libraries) throws IOException, InterruptedException {
-        Files.createDirectories(folder());
-        List<String> archive = new ArrayList<>(
-                List.of("git", "-C", ROOT.toString(), "archive", "-o", folder() + "/sources.tar", commit));
+    private Path build(Path work) throws IOException {
+        List<String> archive =
+                new ArrayList<>(List.of("git", "-C", ROOT.toString(), "archive", "-o", work + "/sources.tar", commit));
         modules.forEach(module -> archive.add(module + "/src/main/*"));
-        assumeTrue(run(archive).isEmpty(), "the history of the repository lacks the release " + commit);
-        assertThat(run(List.of("tar", "xf", "sources.tar"))).isEmpty();
-        try (Stream<Path> files = Files.walk(folder())) {
-            Files.write(
-                    folder().resolve("files"),
-                    files.map(folder()::relativize)
-                            .map(Path::toString)
-                            .filter(file -> file.endsWith(".java"))
-                            .toList());
+        assumeTrue(run(work, archive).isEmpty(), "the history of the repository lacks the release " + commit);
+        assertThat(run(work, List.of("tar", "xf", "sources.tar"))).isEmpty();
+        List<Path> sources;
+        try (Stream<Path> all = Files.walk(work)) {
+            sources = all.map(work::relativize).sorted().toList();
         }
-        String javac = Path.of(System.getProperty("java.home"), "bin", "javac").toString();
-        assertThat(run(List.of(
-                        javac,
-                        "-J-XX:+UseSerialGC",
-                        "-J-XX:TieredStopAtLevel=1",
-                        "-parameters",
-                        "-proc:none",
-                        "-nowarn",
-                        "-encoding",
-                        "UTF-8",
-                        "-cp",
-                        libraries,
-                        "-d",
-                        "classes",
-                        "@files")))
+        Files.write(
+                work.resolve("files"),
+                sources.stream()
+                        .map(Path::toString)
+                        .filter(file -> file.endsWith(".java"))
+                        .toList());
+        assertThat(run(
+                        work,
+                        List.of(
+                                JAVA_HOME + "/bin/javac",
+                                "-J-XX:+UseSerialGC",
+                                "-J-XX:TieredStopAtLevel=1",
+                                "--release=17", // every supported JDK uses the same cache
+                                "-parameters",
+                                "-proc:none",
+                                "-nowarn",
+                                "-encoding",
+                                "UTF-8",
+                                "-cp",
+                                libraries().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+                                "-d",
+                                "classes",
+                                "@files")))
                 .isEmpty();
+
+        Path result = work.resolve("result");
+        Jars.pack(work.resolve("classes"), result.resolve(CLASSES));
+        // Modules have files of the same name in META-INF/services, so each gets a jar.
+        Path resources = Files.createDirectory(result.resolve("resources"));
+        for (Path source : sources) {
+            if (source.endsWith("src/main/resources")) {
+                String module = source.subpath(0, source.getNameCount() - 3).toString();
+                Jars.pack(work.resolve(source), resources.resolve(module.replace('/', '-') + ".jar"));
+            }
+        }
+        return result;
     }
 
     /** Empty if the command succeeds, otherwise its output. */
-    private String run(List<String> command) throws IOException, InterruptedException {
+    private static String run(Path folder, List<String> command) throws IOException {
         Process process = new ProcessBuilder(command)
-                .directory(folder().toFile())
+                .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return process.waitFor() == 0 ? "" : command.get(0) + " failed: " + output;
+        return process.onExit().join().exitValue() == 0 ? "" : command.get(0) + " failed: " + output;
     }
 }

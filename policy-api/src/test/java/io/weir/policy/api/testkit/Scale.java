@@ -6,6 +6,10 @@ public final class Scale {
 
     private Scale() {}
 
+    public static boolean isLong() {
+        return LONG;
+    }
+
     public static int of(int usual, int full) {
         return LONG ? full : usual;
     }
