@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,6 +200,8 @@ final class DataDirectory implements AutoCloseable {
     private static boolean lock(FileChannel channel, Path file, Locking locking) {
         try {
             return locking.tryLock(channel) != null;
+        } catch (OverlappingFileLockException byThisProcess) {
+            return false;
         } catch (IOException e) {
             LOG.warn("{} cannot be locked ({}): make sure that no other node uses this folder", file, e.getMessage());
             return true;

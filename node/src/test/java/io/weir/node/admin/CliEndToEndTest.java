@@ -49,9 +49,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of the README on three real nodes, in their order, and then the other commands. The CLI finds the nodes by itself. */
+/** The steps of the README on three nodes, in their order, and then the other commands. The CLI finds the nodes by itself. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("process")
+@Tag("cluster")
 class CliEndToEndTest {
     private static final String DOCUMENT =
             """
@@ -215,6 +215,7 @@ class CliEndToEndTest {
 
     @Test
     @Order(8)
+    @Tag("process")
     void renewsACertificate() throws Exception {
         try (Pebble pebble = new Pebble(folder)) {
             pebble.start(cluster.dataPort(0), cluster.tlsPort(0), false);
@@ -236,6 +237,11 @@ class CliEndToEndTest {
                     .allMatch(node -> !served(pebble, node).orElse(old).equals(old)));
             weir("delete part tls --yes");
         }
+    }
+
+    @Test
+    @Order(8)
+    void uploadsACertificate() throws Exception {
         CertFolder.Leaf leaf = new CertFolder(folder.resolve("own"), Instant.now()).server(List.of());
         change("cert upload own " + folder.relativize(leaf.chain()) + " " + folder.relativize(leaf.key()));
         awaitOutput("cert list", "own +uploaded");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import java.net.InetSocketAddress;
@@ -26,7 +26,7 @@ final class AlertsScenario {
             alerts: [{ name: high, when: "errors(orders) >= 3 over 10m", to: { webhook: "file:@HOOK@" } }]
             """;
 
-    void run(ProcessCluster cluster, Path folder) throws Exception {
+    void run(NodeCluster cluster, Path folder) throws Exception {
         AtomicBoolean accepting = new AtomicBoolean();
         List<String> accepted = new CopyOnWriteArrayList<>();
         try (TestBackend hook = TestBackend.answering(request -> accepting.get() && accepted.add(request.body())
@@ -74,7 +74,7 @@ final class AlertsScenario {
     }
 
     /** Waits longer than the claim of a node that was killed during an attempt. */
-    private static void awaitAlerts(ProcessCluster cluster, int node, String text) throws InterruptedException {
+    private static void awaitAlerts(NodeCluster cluster, int node, String text) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(100);
         while (!cluster.get(node, "/v1/alerts").contains(text) && System.nanoTime() - deadline < 0) {
             Thread.sleep(250);

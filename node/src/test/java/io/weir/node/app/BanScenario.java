@@ -2,7 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
@@ -24,9 +24,9 @@ final class BanScenario {
           - { name: open, match: { path: /open }, respond: { body: ok } }
         """;
 
-    private final ProcessCluster cluster;
+    private final NodeCluster cluster;
 
-    BanScenario(ProcessCluster cluster) {
+    BanScenario(NodeCluster cluster) {
         this.cluster = cluster;
     }
 

@@ -3,7 +3,6 @@ package io.weir.node.app;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.Ports;
@@ -20,13 +19,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows each guide in an empty folder: saves its files, runs its commands in one shell, and compares their output. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 @NeedsFeature(PORTAL)
 class GuidesTest {

@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Chromium;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
@@ -43,7 +43,7 @@ final class Http3Scenario {
         })();
         """;
 
-    void run(ProcessCluster cluster, Path folder) throws IOException {
+    void run(NodeCluster cluster, Path folder) throws IOException {
         TestCertificate own = TestCa.root("root")
                 .leaf("localhost")
                 .addresses("127.0.0.1")

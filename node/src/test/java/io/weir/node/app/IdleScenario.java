@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -84,7 +84,7 @@ final class IdleScenario {
             """;
 
     /** Call it first: other scenarios leave timers and errors behind. */
-    void run(ProcessCluster cluster, Path folder) throws IOException {
+    void run(NodeCluster cluster, Path folder) throws IOException {
         try (TestBackend backend = TestBackend.saying("ok")) {
             Path hook = Files.writeString(folder.resolve("hook"), "http://" + backend.address() + "/hook");
             cluster.configure(CONFIGURATION.formatted(backend.address(), hook));
@@ -110,7 +110,7 @@ final class IdleScenario {
         }
     }
 
-    private static void send(ProcessCluster cluster, int node) {
+    private static void send(NodeCluster cluster, int node) {
         try (WireClient client =
                 new WireClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.dataPort(node)))) {
             assertThat(client.get("/", "X-Session: " + node + "\r\n").status()).isEqualTo(200);
@@ -118,7 +118,7 @@ final class IdleScenario {
         }
     }
 
-    private static List<String> excessOfNextWindow(ProcessCluster cluster) {
+    private static List<String> excessOfNextWindow(NodeCluster cluster) {
         List<Map<String, Long>> before = IntStream.range(0, NODES)
                 .mapToObj(node -> counts(cluster, node))
                 .toList();
@@ -143,7 +143,7 @@ final class IdleScenario {
         return excess;
     }
 
-    private static Map<String, Long> counts(ProcessCluster cluster, int node) {
+    private static Map<String, Long> counts(NodeCluster cluster, int node) {
         return COUNTER.matcher(cluster.get(node, "/metrics"))
                 .results()
                 .collect(Collectors.toMap(

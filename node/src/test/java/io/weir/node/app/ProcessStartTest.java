@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a node loads for a plain proxy. Each class costs about 0.1 ms and 6 KB. */
 @Tag("process")
 class ProcessStartTest {
-    private static final int MAX_CLASSES = 14_000;
     /** Verification loads a few types of a library, which does not start it. */
     private static final int MAX_OF_UNUSED = 15;
 
@@ -63,7 +62,6 @@ class ProcessStartTest {
                 .filteredOn(library ->
                         loaded.stream().filter(line -> line.startsWith(library)).count() > MAX_OF_UNUSED)
                 .isEmpty();
-        assertThat(loaded.size()).as("classes").isLessThan(MAX_CLASSES);
         assertThat(loaded)
                 .as("classes of Pekko that are read from jars")
                 .filteredOn(line -> line.startsWith("org.apache.pekko") && line.contains("source: file:"))

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +35,7 @@ final class RevocationScenario {
               - { name: other, api-keys: [{ sha256: "@KEPT@" }] }
             """;
 
-    void run(ProcessCluster cluster) throws Exception {
+    void run(NodeCluster cluster) throws Exception {
         String document = DOCUMENT.replace("@LOST@", Hashes.sha256(LOST)).replace("@KEPT@", Hashes.sha256(KEPT));
         cluster.configure(document);
         List<Integer> ports = IntStream.range(0, 3).mapToObj(cluster::dataPort).toList();
@@ -66,7 +66,7 @@ final class RevocationScenario {
         theAuditLogNamesWhoDidIt(cluster);
     }
 
-    private static String anOperatorsToken(ProcessCluster cluster) throws IOException {
+    private static String anOperatorsToken(NodeCluster cluster) throws IOException {
         HttpResponse<String> made =
                 cluster.post(0, "/v1/tokens", "{\"name\":\"on-call\",\"role\":\"operator\"}", cluster.token());
         assertThat(made.statusCode()).as(made.body()).isEqualTo(201);
@@ -76,7 +76,7 @@ final class RevocationScenario {
         return secret;
     }
 
-    private static void theAuditLogNamesWhoDidIt(ProcessCluster cluster) throws IOException {
+    private static void theAuditLogNamesWhoDidIt(NodeCluster cluster) throws IOException {
         // Entries are on most nodes when a change is answered, a moment later on all.
         Await.until(() -> "the audit log of node 1", () -> entriesOf(cluster).size() == 2);
         JsonNode entries = entriesOf(cluster);
@@ -85,7 +85,7 @@ final class RevocationScenario {
                 .isEqualTo("revocation of api-key " + Hashes.sha256(LOST) + ": added");
     }
 
-    private static JsonNode entriesOf(ProcessCluster cluster) {
+    private static JsonNode entriesOf(NodeCluster cluster) {
         try {
             return JSON.readTree(cluster.get(0, "/v1/audit?who=on-call")).path("entries");
         } catch (IOException e) {

@@ -3,7 +3,6 @@ package io.weir.node.app;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.Ports;
@@ -21,11 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every command of docs/start/tour.md on a real demo, and compares the output. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 @NeedsFeature(PORTAL)
 class TourTest {

@@ -2,22 +2,20 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.app.demo.DemoBackend;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.JsonText;
-import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.KeepAliveClient;
-import io.weir.node.testkit.Ports;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Three nodes and three backends as real processes: clients notice neither a crash nor a change. */
+/** Three nodes and three backends: clients notice neither a crash nor a change. */
 final class TrafficScenario {
     private static final int CLIENTS = 12;
     /** Several, so that the node that is killed owns some. */
@@ -25,7 +23,8 @@ final class TrafficScenario {
     /** Rate and burst of the limit. */
     private static final int RATE = 20;
 
-    private static final long SECOND = 1_000_000_000L;
+    /** Before and after each event. */
+    private static final int RESPONSES = 300;
 
     private static final String DOCUMENT =
             """
@@ -51,12 +50,12 @@ final class TrafficScenario {
               - { name: note, match: { path: /note }, respond: { status: 200, body: "@NOTE@" } }
             """;
 
-    private final List<JvmChild> backends = new ArrayList<>();
+    private final List<DemoBackend> backends = new ArrayList<>();
     private String document = DOCUMENT;
 
-    void run(ProcessCluster cluster, Path folder) throws IOException {
+    void run(NodeCluster cluster) throws IOException {
         try {
-            startBackends(folder);
+            startBackends();
             cluster.configure(document.replace("@NOTE@", "one"));
             List<Integer> ports =
                     IntStream.range(0, 3).mapToObj(cluster::dataPort).toList();
@@ -66,31 +65,26 @@ final class TrafficScenario {
             aNewDocumentCostsNothing(cluster, ports);
             sessionsAndLimitsOutliveANode(cluster, ports);
         } finally {
-            backends.forEach(JvmChild::close);
+            backends.forEach(DemoBackend::close);
         }
     }
 
-    private void startBackends(Path folder) {
+    private void startBackends() throws IOException {
         List<String> endpoints = new ArrayList<>();
-        for (int port : Ports.lasting(3)) {
-            String name = "b" + (backends.size() + 1);
-            backends.add(JvmChild.start(
-                    "backend",
-                    folder.resolve(name + ".log"),
-                    List.of("demo-backend", "--name", name, "--port", Integer.toString(port))));
-            endpoints.add("\"127.0.0.1:" + port + "\"");
+        for (String name : List.of("b1", "b2", "b3")) {
+            DemoBackend backend = DemoBackend.start(name, 0);
+            backends.add(backend);
+            endpoints.add("\"127.0.0.1:" + backend.port() + "\"");
         }
         document = DOCUMENT.replace("@ENDPOINTS@", String.join(", ", endpoints));
-        backends.forEach(
-                backend -> Await.until(backend::output, () -> backend.output().contains(" on ")));
     }
 
     private void aKilledBackendCostsNothing(List<Integer> ports) {
         Hammer hammer = hammer(ports);
         try (hammer) {
-            pass(SECOND);
-            backends.get(0).kill();
-            pass(3 * SECOND);
+            awaitResponses(hammer, RESPONSES);
+            backends.get(0).close();
+            awaitResponses(hammer, 3 * RESPONSES);
         }
         // The backend writes head and body separately. No proxy can retry a response whose head it has passed on.
         assertThat(hammer.failures())
@@ -99,21 +93,21 @@ final class TrafficScenario {
         assertResponsesSucceeded(hammer);
     }
 
-    private void aNewDocumentCostsNothing(ProcessCluster cluster, List<Integer> ports) {
+    private void aNewDocumentCostsNothing(NodeCluster cluster, List<Integer> ports) {
         Hammer hammer = hammer(ports);
         try (hammer) {
-            pass(SECOND);
+            awaitResponses(hammer, RESPONSES);
             cluster.put(1, cluster.document(document.replace("@NOTE@", "two")));
             for (int port : ports) {
                 Await.until(
                         () -> "the new document on " + port, () -> note(port).equals("two"));
             }
-            pass(SECOND);
+            awaitResponses(hammer, RESPONSES);
         }
         assertNothingFailed(hammer);
     }
 
-    private void sessionsAndLimitsOutliveANode(ProcessCluster cluster, List<Integer> ports) throws IOException {
+    private void sessionsAndLimitsOutliveANode(NodeCluster cluster, List<Integer> ports) throws IOException {
         List<String> before = sessions(ports.get(2));
         Hammer limited = Hammer.start(
                 CLIENTS,
@@ -210,10 +204,8 @@ final class TrafficScenario {
         });
     }
 
-    private static void pass(long nanos) {
-        long end = System.nanoTime() + nanos;
-        while (System.nanoTime() < end) {
-            Await.briefly();
-        }
+    private static void awaitResponses(Hammer hammer, int count) {
+        int before = hammer.answers().size();
+        Await.until(() -> count + " more responses", () -> hammer.answers().size() >= before + count);
     }
 }

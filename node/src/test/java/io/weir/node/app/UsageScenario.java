@@ -2,7 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three nodes as real processes: a report by consumer from any node equals what the backend has counted. */
+/** Three nodes: a report by consumer from any node equals what the backend has counted. */
 final class UsageScenario {
     private static final int CONSUMERS = 50;
     private static final String DOCUMENT =
@@ -27,7 +27,7 @@ final class UsageScenario {
             consumers: [%s]
             """;
 
-    void run(ProcessCluster cluster) {
+    void run(NodeCluster cluster) {
         String consumers = IntStream.range(0, CONSUMERS)
                 .mapToObj(i -> "{ name: c" + i + ", api-keys: [{ sha256: '" + Sha256.hex("key-" + i) + "' }] }")
                 .collect(Collectors.joining(", "));
@@ -47,7 +47,7 @@ final class UsageScenario {
         }
     }
 
-    private static void send(ProcessCluster cluster, int node) {
+    private static void send(NodeCluster cluster, int node) {
         Random random = new Random(node);
         try (WireClient client =
                 new WireClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.dataPort(node)))) {
@@ -58,7 +58,7 @@ final class UsageScenario {
         }
     }
 
-    private static void awaitEqual(ProcessCluster cluster, int node, TestBackend backend) {
+    private static void awaitEqual(NodeCluster cluster, int node, TestBackend backend) {
         Map<String, Long> counted = backend.requests().stream()
                 .collect(Collectors.groupingBy(
                         request -> request.field("X-Consumer-Name").orElseThrow(), Collectors.counting()));
@@ -67,7 +67,7 @@ final class UsageScenario {
                 .equals(counted));
     }
 
-    private static Map<String, Long> reported(ProcessCluster cluster, int node) {
+    private static Map<String, Long> reported(NodeCluster cluster, int node) {
         return cluster.get(node, "/v1/usage?by=consumer&route=counted&format=csv")
                 .lines()
                 .skip(1)

@@ -1,7 +1,7 @@
 package io.weir.node.cache;
 
 import io.weir.node.cache.PurgePromises.State;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.VersionedOrigin;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -30,7 +30,7 @@ final class PurgeReaders implements AutoCloseable {
     /** An answer that never comes is a failure; one that waits for a machine that stands still is none. */
     private static final int TIMEOUT_MILLIS = 90_000;
 
-    private final ProcessCluster cluster;
+    private final NodeCluster cluster;
     private final VersionedOrigin origin;
     private final PurgePromises promises;
     private final Queue<String> complaints = new ConcurrentLinkedQueue<>();
@@ -40,7 +40,7 @@ final class PurgeReaders implements AutoCloseable {
     private final List<Thread> threads;
     private volatile boolean stopped;
 
-    PurgeReaders(ProcessCluster cluster, int nodes, VersionedOrigin origin, PurgePromises promises) {
+    PurgeReaders(NodeCluster cluster, int nodes, VersionedOrigin origin, PurgePromises promises) {
         this.cluster = cluster;
         this.origin = origin;
         this.promises = promises;

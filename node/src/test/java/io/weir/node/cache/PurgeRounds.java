@@ -4,7 +4,7 @@ import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cache.PurgePromises.State;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.VersionedOrigin;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
@@ -31,7 +31,7 @@ final class PurgeRounds {
     private static final int NODES = 3;
     private static final int MAX_PEACE = 12;
 
-    private final ProcessCluster cluster;
+    private final NodeCluster cluster;
     private final VersionedOrigin origin;
     private final Random random;
     private final PurgePromises promises = new PurgePromises(NODES, OFTEN + ONCE);
@@ -42,7 +42,7 @@ final class PurgeRounds {
     private int everywhere;
     private int partly;
 
-    PurgeRounds(ProcessCluster cluster, VersionedOrigin origin, long seed) {
+    PurgeRounds(NodeCluster cluster, VersionedOrigin origin, long seed) {
         this.cluster = cluster;
         this.origin = origin;
         this.random = new Random(seed);
@@ -91,12 +91,6 @@ final class PurgeRounds {
         }
         if (!restart.isDone()) {
             return;
-        }
-        for (int node = 0; node < NODES; node++) {
-            if (!cluster.node(node).isAlive()) { // the others have removed it: the machine stood still for seconds
-                restart(node, () -> {});
-                return;
-            }
         }
         if (peace-- <= 0) {
             int node = random.nextInt(NODES);

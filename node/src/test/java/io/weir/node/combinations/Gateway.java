@@ -3,7 +3,9 @@ package io.weir.node.combinations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.Repository;
@@ -23,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A node as a process, with the servers behind it. {@code -Dweir.release=V0_5_0} runs that release in place of the code under test. */
+/** A node, with the servers behind it. {@code -Dweir.release=V0_5_0} runs that release in place of the code under test. */
 final class Gateway implements AutoCloseable {
     static final String ROUTE_SECRET = "secret-of-the-route-0123456789-0123456789";
 
@@ -33,7 +35,7 @@ final class Gateway implements AutoCloseable {
     static final String CUSTOMER = "portal-0123456789abcdef01234567";
 
     final Backends backends = new Backends();
-    final ProcessCluster node;
+    final NodeCluster node;
     private final Path folder;
     private final AtomicLong marks = new AtomicLong();
 
@@ -61,7 +63,7 @@ final class Gateway implements AutoCloseable {
         String release = System.getProperty("weir.release", "");
         String setting = "weir.cluster.secret-file=" + folder.resolve("secret");
         node = release.isEmpty()
-                ? ProcessCluster.start(folder, 1, document(""), setting)
+                ? EmbeddedCluster.start(folder, 1, document(""), setting)
                 : ProcessCluster.startRelease(
                         folder,
                         1,

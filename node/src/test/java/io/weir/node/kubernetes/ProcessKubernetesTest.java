@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.testkit.Answer;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.LiveFiles;
@@ -38,14 +37,12 @@ import javax.net.ssl.SSLSocket;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three core nodes and an edge node as real processes, with the service account and role of the rendered chart, beside a real API server.
  * They run in a network namespace, because EndpointSlices reject loopback addresses. The cases build on each other.
  */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 class ProcessKubernetesTest {
     @Test

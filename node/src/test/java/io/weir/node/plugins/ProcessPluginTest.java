@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.weir.config.model.Policy;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Jars;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.ProcessCluster;
@@ -29,11 +28,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example plugin, built by Maven outside of the checkout, and one that misbehaves. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 class ProcessPluginTest {
     private static final String DOCUMENT =

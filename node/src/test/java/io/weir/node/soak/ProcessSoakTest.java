@@ -2,7 +2,6 @@ package io.weir.node.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Files;
@@ -14,11 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The short form, or with {@code weir.soak} a number of minutes. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 class ProcessSoakTest {
     private static final int SHORT_REVISIONS = 450;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.certificates.local.CertFolder;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.Repository;
@@ -32,12 +31,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** The files in {@code docker/}, with a real Prometheus that scrapes two nodes. The third one is down. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 final class ProcessPrometheusTest {
     private static final int RUNNING = 2;

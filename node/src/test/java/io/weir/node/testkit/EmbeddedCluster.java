@@ -1,6 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.node.app.EmbeddedNode;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,13 +63,27 @@ public final class EmbeddedCluster extends NodeCluster {
     TestNode launch(int node, List<String> options, Map<String, String> variables, Path log) {
         List<String> arguments = new ArrayList<>(options);
         for (String setting : List.of(
+                "pekko.remote.artery.bind.hostname=127.0.0.1",
                 "pekko.remote.artery.bind.port=" + boundPorts.get(node),
                 "pekko.remote.artery.advanced.tcp.outbound-client-hostname=" + Relays.source(node))) {
             arguments.addAll(List.of("--set", setting));
         }
-        links.open(node, clusterPort(node), boundPorts.get(node));
+        links.open(
+                node,
+                new InetSocketAddress(
+                        value(options, "weir.cluster.address"), Integer.parseInt(value(options, "weir.cluster.port"))),
+                boundPorts.get(node));
         return EmbeddedNode.start(
                 arguments, variables, ownClocks.getOrDefault(node, clock), log, () -> links.close(node));
+    }
+
+    /** The last one takes precedence. */
+    private static String value(List<String> options, String key) {
+        return options.stream()
+                .filter(option -> option.startsWith(key + "="))
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .substring(key.length() + 1);
     }
 
     @Override

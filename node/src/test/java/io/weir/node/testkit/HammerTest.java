@@ -6,18 +6,11 @@ import io.weir.node.app.demo.DemoBackend;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The clients of the process tests, tried on a backend without a gateway between. */
-@Tag("process")
+/** The clients of the tests of whole nodes, tried on a backend without a gateway between. */
 class HammerTest {
-    @TempDir
-    private Path folder;
-
     @Test
     void aConnectionCarriesOneResponseAfterTheOtherWithTimesInOrder() throws IOException {
         try (DemoBackend backend = DemoBackend.start("b1", 0);
@@ -36,15 +29,14 @@ class HammerTest {
     }
 
     @Test
-    void clientsOfAKilledProcessAreSeenToFailAndGoOnElsewhere() {
-        int port = Ports.lasting(1).get(0);
-        List<String> command = List.of("demo-backend", "--name", "b1", "--port", Integer.toString(port));
-        try (JvmChild child = JvmChild.start("backend", folder.resolve("b1.log"), command);
+    void clientsOfAServerThatEndsAreSeenToFailAndGoOnElsewhere() {
+        DemoBackend first = start("b1");
+        try (
                 DemoBackend other = start("b2")) {
-            Await.until(child::output, () -> child.output().contains("backend b1 on"));
+            int port = first.port();
             Hammer hammer = Hammer.start(4, List.of(port, other.port()), client -> new Hammer.Target(port, "/x", ""));
             try (hammer) {
-                child.kill();
+                first.close();
                 Await.until(() -> "failures", () -> hammer.failures().size() >= 4);
             }
             assertThat(hammer.failures()).hasSize(4).allMatch(failure -> failure.port() == port);

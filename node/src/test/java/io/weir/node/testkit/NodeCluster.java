@@ -6,6 +6,7 @@ import io.weir.node.certificates.local.CertFolder;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -134,7 +135,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
         }
     }
 
-    /** Starts those again that have ended: on a machine that stands still for seconds the others remove a node. */
+    /** Starts those again that have ended. */
     public void startMissing() {
         for (int node = 0; node < nodes.size(); node++) {
             if (!nodes.get(node).isAlive()) {
@@ -235,6 +236,15 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     public boolean isReady(int node) {
         try {
             return send(HttpRequest.newBuilder(admin(node, "/health/ready"))).statusCode() == 200;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    /** Sends a request to its listener, and returns whether any response came. */
+    public boolean serves(int node) {
+        try (WireClient client = new WireClient(new InetSocketAddress(host(node), dataPort(node)))) {
+            return client.get("/").status() > 0;
         } catch (UncheckedIOException e) {
             return false;
         }

@@ -47,7 +47,7 @@ public final class Relays implements AutoCloseable {
     }
 
     /** @param target where the node listens */
-    void open(int node, int port, int target) {
+    void open(int node, InetSocketAddress address, int target) {
         Channel listener = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -57,7 +57,7 @@ public final class Relays implements AutoCloseable {
                         new Link(client, node, target).begin();
                     }
                 })
-                .bind("127.0.0.1", port)
+                .bind(address)
                 .syncUninterruptibly()
                 .channel();
         onLoop(() -> listeners.put(node, listener));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.parse.PolicyKind;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
@@ -30,16 +29,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Puts every pair of examples, and random triples, on routes of a real node. Each combination is rejected with a reason, or keeps the
  * properties of {@link Trial}.
  */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessCombinationsTest {
+@Tag("cluster")
+class CombinationsEndToEndTest {
     /** Each call of {@code explain} and {@code access} looks at all routes, so larger revisions make the test slower. */
     private static final int PER_REVISION = 60;
 
@@ -195,7 +192,7 @@ class ProcessCombinationsTest {
             Await.until(
                     () -> "all requests held or answered",
                     () -> clients.stream()
-                                            .filter(ProcessCombinationsTest::isAnswered)
+                                            .filter(CombinationsEndToEndTest::isAnswered)
                                             .count()
                                     + gateway.held()
                             >= all.size());

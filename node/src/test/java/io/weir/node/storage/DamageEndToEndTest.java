@@ -2,13 +2,12 @@ package io.weir.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.app.EmbeddedCommand;
 import io.weir.node.support.Folders;
 import io.weir.node.support.Quarantine;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Damage;
 import io.weir.node.testkit.DamageTrials;
-import io.weir.node.testkit.JvmChild;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -26,16 +25,13 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damaged disks under real processes: a cluster repairs them, and a single node waits for {@code weir recover}. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessDamageTest {
+/** Damaged disks: a cluster repairs them, and a single node waits for {@code weir recover}. */
+@Tag("cluster")
+class DamageEndToEndTest {
     private static final int CONSUMERS = 2_000;
     private static final String DOCUMENT =
             """
@@ -51,9 +47,8 @@ class ProcessDamageTest {
     private Path folder;
 
     @SuppressWarnings("NullAway.Init")
-    private ProcessCluster cluster;
+    private EmbeddedCluster cluster;
 
-    private int tools;
     private int requests;
     private int fillers;
 
@@ -83,17 +78,17 @@ class ProcessDamageTest {
 
     @Test
     void threeNodesRepairEachOther() throws IOException {
-        try (ProcessCluster started = start(3)) {
+        try (EmbeddedCluster started = start(3)) {
             List<Fault> faults = List.of(
-                    ProcessDamageTest::flipBitInTable,
-                    ProcessDamageTest::zeroLastBlockOfLog,
-                    ProcessDamageTest::emptyLog);
+                    DamageEndToEndTest::flipBitInTable,
+                    DamageEndToEndTest::zeroLastBlockOfLog,
+                    DamageEndToEndTest::emptyLog);
             for (int node = 0; node < 3; node++) {
                 revoke(node);
                 started.node(node).terminate();
                 Path file = faults.get(node).inflict(data(node));
                 if (node == 1) {
-                    assertThat(tool(2, "recover", data(node))).contains("it repairs itself");
+                    assertThat(EmbeddedCommand.run(2, "recover", data(node))).contains("it repairs itself");
                 }
                 started.startAgain(node);
                 assertAnswers(node, node + 1);
@@ -207,9 +202,9 @@ class ProcessDamageTest {
         cluster.node(0).kill();
         cluster.node(2).kill();
         List<Path> kept = new Quarantine(data(2)).folders();
-        assertThat(tool(0, "recover", data(2), "--from", kept.get(kept.size() - 1)))
+        assertThat(EmbeddedCommand.run(0, "recover", data(2), "--from", kept.get(kept.size() - 1)))
                 .contains("give up their logs", "the table consumers is damaged");
-        assertThat(tool(2, "recover", data(2), "--from", kept.get(kept.size() - 1)))
+        assertThat(EmbeddedCommand.run(2, "recover", data(2), "--from", kept.get(kept.size() - 1)))
                 .contains("would undo changes");
         cluster.startAgain(2);
         cluster.startAgain(0);
@@ -219,21 +214,22 @@ class ProcessDamageTest {
 
     @Test
     void aSingleNodeRefusesToStartUntilItIsRecovered() throws IOException {
-        try (ProcessCluster started = start(1)) {
+        try (EmbeddedCluster started = start(1)) {
             revoke(0);
-            assertThat(tool(2, "doctor", "--verify", "--data-dir", data(0))).contains("is in use");
+            assertThat(EmbeddedCommand.run(2, "doctor", "--verify", "--data-dir", data(0)))
+                    .contains("is in use");
             started.node(0).terminate();
-            assertThat(tool(0, "recover", data(0))).contains("intact");
+            assertThat(EmbeddedCommand.run(0, "recover", data(0))).contains("intact");
 
-            assertThat(refusedAndRecovered(ProcessDamageTest::flipBitInTable))
+            assertThat(refusedAndRecovered(DamageEndToEndTest::flipBitInTable))
                     .contains("the table consumers is damaged");
             assertThat(status(0, key(0))).isEqualTo(401);
             revoke(1);
             started.node(0).kill();
-            assertThat(refusedAndRecovered(ProcessDamageTest::zeroLastBlockOfLog))
+            assertThat(refusedAndRecovered(DamageEndToEndTest::zeroLastBlockOfLog))
                     .contains("may be lost");
             started.node(0).kill();
-            assertThat(refusedAndRecovered(ProcessDamageTest::emptyLog)).contains("the snapshot of the log is lost");
+            assertThat(refusedAndRecovered(DamageEndToEndTest::emptyLog)).contains("the snapshot of the log is lost");
             assertThat(status(0, key(10))).as("the table is kept").isEqualTo(200);
             revoke(10);
             assertThat(status(0, key(10))).isEqualTo(401);
@@ -250,7 +246,7 @@ class ProcessDamageTest {
     private String refusedAndRecovered(Fault fault) throws IOException {
         Path file = fault.inflict(data(0));
         Map<Path, byte[]> before = DamageTrials.contents(data(0));
-        assertThat(tool(1, "doctor", "--verify", "--data-dir", data(0)))
+        assertThat(EmbeddedCommand.run(1, "doctor", "--verify", "--data-dir", data(0)))
                 .containsPattern("log +damaged .*" + Pattern.quote(file.toString()));
         assertThat(DamageTrials.contents(data(0))).containsExactlyEntriesOf(before);
 
@@ -260,7 +256,7 @@ class ProcessDamageTest {
         assertThat(cluster.node(0).output().substring(logged))
                 .contains("the node cannot start: " + file, "weir recover " + data(0));
 
-        String output = tool(0, "recover", data(0));
+        String output = EmbeddedCommand.run(0, "recover", data(0));
         assertThat(output)
                 .contains("keys and admin tokens valid again", "The old files are in " + data(0).resolve("damaged"));
         cluster.startAgain(0);
@@ -269,8 +265,8 @@ class ProcessDamageTest {
     }
 
     /** Its second revision replaces the key {@code first} by {@code second}. */
-    private ProcessCluster start(int nodes) throws IOException {
-        cluster = ProcessCluster.start(
+    private EmbeddedCluster start(int nodes) throws IOException {
+        cluster = EmbeddedCluster.start(
                 folder,
                 nodes,
                 DOCUMENT.formatted(Sha256.hex("first")),
@@ -325,15 +321,5 @@ class ProcessDamageTest {
 
     private String weir(int status, String line) {
         return TestCli.run(cluster, folder, folder.resolve("admin-token"), status, line);
-    }
-
-    private String tool(int status, Object... arguments) {
-        try (JvmChild tool = JvmChild.start(
-                "tool",
-                folder.resolve("tool-" + tools++ + ".log"),
-                Stream.of(arguments).map(Object::toString).toList())) {
-            assertThat(tool.awaitEnd()).as(tool::output).isEqualTo(status);
-            return tool.output();
-        }
     }
 }

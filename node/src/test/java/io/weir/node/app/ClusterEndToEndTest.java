@@ -1,7 +1,6 @@
 package io.weir.node.app;
 
-import io.weir.node.testkit.ClusterSlot;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -12,28 +11,26 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scenarios that share three nodes as real processes. Each brings its own configuration, may end nodes, and also runs alone. The order
+ * Scenarios that share three nodes. Each brings its own configuration, may end nodes, and also runs alone. The order
  * only saves starts.
  */
-@ExtendWith(ClusterSlot.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("process")
-class ProcessClusterTest {
-    private static final String EMPTY =
+@Tag("cluster")
+class ClusterEndToEndTest {
+    static final String EMPTY =
             """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             """;
 
-    private static ProcessCluster cluster;
+    private static EmbeddedCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        cluster = ProcessCluster.start(folder, 3, EMPTY, IsolationScenario.SETTINGS);
+        cluster = EmbeddedCluster.start(folder, 3, EMPTY);
     }
 
     @BeforeEach
@@ -56,6 +53,7 @@ class ProcessClusterTest {
 
     @Test
     @Order(1)
+    @Tag("process")
     void chromiumLoadsAPageOverHttp3FromEachNode(@TempDir Path folder) throws IOException {
         new Http3Scenario().run(cluster, folder);
     }
@@ -73,12 +71,6 @@ class ProcessClusterTest {
     }
 
     @Test
-    @Order(4)
-    void aNodeThatWakesServesNothingThatHasChangedMeanwhile() throws Exception {
-        new AbsenceScenario().run(cluster);
-    }
-
-    @Test
     @Order(5)
     void groupsAndAnUnsentNotificationOutliveTheDecidingNode(@TempDir Path folder) throws Exception {
         new AlertsScenario().run(cluster, folder);
@@ -86,19 +78,13 @@ class ProcessClusterTest {
 
     @Test
     @Order(6)
-    void trafficSessionsAndLimitsOutliveABackendAChangeAndANode(@TempDir Path folder) throws IOException {
-        new TrafficScenario().run(cluster, folder);
+    void trafficSessionsAndLimitsOutliveABackendAChangeAndANode() throws IOException {
+        new TrafficScenario().run(cluster);
     }
 
     @Test
     @Order(7)
     void usageReportsEqualTheBackendsCountsThroughAKillAndAStop() {
         new UsageScenario().run(cluster);
-    }
-
-    @Test
-    @Order(8)
-    void anIsolatedNodeRefusesCredentialsOrEndsWhereItIsSetTo() {
-        new IsolationScenario().run(cluster);
     }
 }

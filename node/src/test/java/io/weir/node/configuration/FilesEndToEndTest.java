@@ -2,8 +2,7 @@ package io.weir.node.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ClusterSlot;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
@@ -14,13 +13,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that change under running nodes: lists, rules, the configuration file and the access log. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessFilesTest {
+@Tag("cluster")
+class FilesEndToEndTest {
     private static final String DOCUMENT =
             """
             weir: 1
@@ -36,7 +33,7 @@ class ProcessFilesTest {
     void nodesFollowTheirFiles() throws IOException {
         Path list = Files.writeString(folder.resolve("deny.txt"), "# nobody\n");
         Path file = folder.resolve("weir.yaml");
-        try (ProcessCluster cluster = ProcessCluster.start(folder, 2, DOCUMENT, "1:weir.node.document-mode=always")) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 2, DOCUMENT, "1:weir.node.document-mode=always")) {
             Files.writeString(list, "\ufeff127.0.0.1 # here\r\n\r\n", StandardCharsets.UTF_16LE);
             awaitOnAll(cluster, "address-denied");
             awaitLog(cluster, 0, "file:deny.txt is in use; entries: 1");
@@ -49,7 +46,7 @@ class ProcessFilesTest {
 
             Await.until(() -> "a log", () -> Files.exists(cluster.accessLog(0)));
             Files.move(cluster.accessLog(0), folder.resolve("rotated"));
-            cluster.signal(0, "USR1");
+            cluster.node(0).reopenLogs();
             Await.until(
                     () -> "a new log", () -> body(cluster, 0).equals("first") && Files.exists(cluster.accessLog(0)));
 
@@ -71,13 +68,14 @@ class ProcessFilesTest {
     }
 
     @Test
+    @Tag("process")
     void aFileThatAnotherBeginsToNameIsWatchedAndTheStatusReportsItsMistakes() throws IOException {
         Path rules = Files.writeString(folder.resolve("rules.conf"), "SecAction \"id:1,phase:1,pass,nolog\"\n");
         Path included =
                 Files.writeString(folder.resolve("included.conf"), "SecAction \"id:2,phase:1,deny,status:403\"\n");
         String document = DOCUMENT.replace("address: { deny:", "waf: { workers: 1, rules:")
                 .replace("deny.txt", "rules.conf");
-        try (ProcessCluster cluster = ProcessCluster.start(folder, 1, document)) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 1, document)) {
             Files.writeString(rules, "Include included.conf\n");
             Await.until(() -> "a denial", () -> body(cluster, 0).contains("\"status\":403"));
 
@@ -92,23 +90,23 @@ class ProcessFilesTest {
         }
     }
 
-    private static String status(ProcessCluster cluster) {
+    private static String status(EmbeddedCluster cluster) {
         return cluster.get(0, "/v1/status");
     }
 
-    private static String body(ProcessCluster cluster, int node) {
+    private static String body(EmbeddedCluster cluster, int node) {
         try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
             return client.get("/").body();
         }
     }
 
-    private static void awaitOnAll(ProcessCluster cluster, String text) {
+    private static void awaitOnAll(EmbeddedCluster cluster, String text) {
         Await.until(
                 () -> text + " from both nodes",
                 () -> body(cluster, 0).contains(text) && body(cluster, 1).contains(text));
     }
 
-    private static void awaitLog(ProcessCluster cluster, int node, String text) {
+    private static void awaitLog(EmbeddedCluster cluster, int node, String text) {
         Await.until(
                 () -> text + " in " + cluster.node(node).output(),
                 () -> cluster.node(node).output().contains(text));

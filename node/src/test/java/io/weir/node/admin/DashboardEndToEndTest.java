@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.app.EmbeddedCommand;
 import io.weir.node.testkit.Chromium;
-import io.weir.node.testkit.ClusterSlot;
-import io.weir.node.testkit.JvmChild;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.TestIssuer;
@@ -36,13 +35,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's visit to the dashboard of a real node, in Chromium. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
-final class ProcessDashboardTest {
+final class DashboardEndToEndTest {
     private static final String HOSTILE = "<script>alert(1)</script>";
     /** {@code -Dweir.pictures} saves each page in {@code target/dashboard}. */
     private static final boolean PICTURES = Boolean.getBoolean("weir.pictures");
@@ -90,7 +87,7 @@ final class ProcessDashboardTest {
     @TempDir
     Path folder;
 
-    private ProcessCluster cluster;
+    private EmbeddedCluster cluster;
     private Chromium browser;
     private String group = "";
     private int inspected;
@@ -102,7 +99,7 @@ final class ProcessDashboardTest {
         browser = new Chromium(folder);
         running.add(browser);
         Path secret = Files.writeString(folder.resolve("cluster-secret"), Sha256.hex("a secret"));
-        cluster = ProcessCluster.start(
+        cluster = EmbeddedCluster.start(
                 folder,
                 1,
                 configuration(),
@@ -124,7 +121,7 @@ final class ProcessDashboardTest {
     }
 
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES) // it audits every page, beside two other test runs
+    @Timeout(value = 20, unit = TimeUnit.MINUTES) // it audits every page
     void operatorFindsWhatIsWrong() throws Exception {
         signsInOnce();
         sendTraffic();
@@ -684,10 +681,7 @@ final class ProcessDashboardTest {
     }
 
     private void uploadsACertificateAndFindsItAudited() throws IOException {
-        try (JvmChild tool = JvmChild.start(
-                "tool", folder.resolve("cert.log"), List.of("cert", "local", "--dir", folder + "/certs"))) {
-            assertThat(tool.awaitEnd()).isZero();
-        }
+        EmbeddedCommand.run(0, "cert", "local", "--dir", folder + "/certs");
         press("Certificates");
         press("Upload…");
         fill("chain", folder + "/certs/localhost.pem");

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
@@ -27,12 +26,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessBackupTest {
+@Tag("cluster")
+class BackupEndToEndTest {
     private static final String DOCUMENT =
             """
             weir: 1
@@ -57,14 +54,14 @@ class ProcessBackupTest {
 
     @Test
     void restoresIntoTheRunningClusterAndIntoANewOne() throws IOException {
-        try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, DOCUMENT)) {
+        try (EmbeddedCluster first = EmbeddedCluster.start(folder.resolve("first"), 1, DOCUMENT)) {
             port = first.dataPort(0);
             crash(first);
             fill(first);
             weir(first, 0, "backup saved");
             restoreIntoRunning(first);
         }
-        try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, EMPTY)) {
+        try (EmbeddedCluster second = EmbeddedCluster.start(folder.resolve("second"), 1, EMPTY)) {
             restoreIntoNew(second);
             restoreOfRelease(second);
         }
@@ -86,7 +83,7 @@ class ProcessBackupTest {
                     + "\nwebhooks: [{ name: billing, url: 'http://%s/', secret: 'file:%s/secret' }]\n"
                             .formatted(receiver.address(), folder);
             String file;
-            try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, document)) {
+            try (EmbeddedCluster first = EmbeddedCluster.start(folder.resolve("first"), 1, document)) {
                 first.send(0, "PUT", "/v1/consumers/waiting", "application/json", "{}");
                 Await.until(() -> "an attempt", () -> !receiver.requests().isEmpty());
                 assertThat(first.tryPut(0, first.document(document + schedule.formatted("/not-mounted", folder)))
@@ -99,7 +96,7 @@ class ProcessBackupTest {
             }
 
             accepts.set(true);
-            try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, document)) {
+            try (EmbeddedCluster second = EmbeddedCluster.start(folder.resolve("second"), 1, document)) {
                 assertThat(weir(second, 0, "backup --verify " + file)).contains("is intact");
                 // The queue has passed the saved event.
                 second.send(0, "PUT", "/v1/consumers/later", "application/json", "{}");
@@ -120,7 +117,7 @@ class ProcessBackupTest {
         }
     }
 
-    private static String awaitBackup(ProcessCluster cluster) {
+    private static String awaitBackup(EmbeddedCluster cluster) {
         Supplier<String> file =
                 () -> json(cluster, "/v1/backups").at("/backups/0/file").asText();
         Await.until(() -> cluster.get(0, "/v1/backups"), () -> !file.get().isEmpty());
@@ -128,7 +125,7 @@ class ProcessBackupTest {
     }
 
     /** Written by that release, with the stored consumer {@code earlier} and one revocation. */
-    private void restoreOfRelease(ProcessCluster cluster) throws IOException {
+    private void restoreOfRelease(EmbeddedCluster cluster) throws IOException {
         Files.writeString(folder.resolve("passphrase"), "a backup of 0.4.0");
         Files.copy(Path.of("src/test/resources/stored-data/backup-0.4.0.weir"), folder.resolve("old"));
 
@@ -139,7 +136,7 @@ class ProcessBackupTest {
         assertThat(cluster.get(0, "/v1/config")).contains("/private").doesNotContain("/counted");
     }
 
-    private void crash(ProcessCluster cluster) {
+    private void crash(EmbeddedCluster cluster) {
         assertThat(status("/private", "")).isEqualTo(401);
         Await.until(
                 () -> "the node has begun to count", () -> Files.exists(folder.resolve("first/node-0/usage/counting")));
@@ -147,7 +144,7 @@ class ProcessBackupTest {
         cluster.startAgain(0);
     }
 
-    private void fill(ProcessCluster cluster) throws IOException {
+    private void fill(EmbeddedCluster cluster) throws IOException {
         TestCertificate certificate =
                 TestCa.root("ca").leaf("shop").hosts("shop.example.com").issue();
         Files.writeString(folder.resolve("shop.pem"), certificate.chainPem() + certificate.keyPem());
@@ -161,7 +158,7 @@ class ProcessBackupTest {
         awaitSpent(cluster, 1);
     }
 
-    private void restoreIntoRunning(ProcessCluster cluster) {
+    private void restoreIntoRunning(EmbeddedCluster cluster) {
         weir(cluster, 0, "revoke consumer acme");
         weir(cluster, 0, "key delete acme ci --yes");
         weir(cluster, 0, "token revoke deploy --yes");
@@ -194,7 +191,7 @@ class ProcessBackupTest {
         assertThat(cluster.get(0, "/v1/audit")).contains("/v1/backup");
     }
 
-    private void restoreIntoNew(ProcessCluster cluster) throws IOException {
+    private void restoreIntoNew(EmbeddedCluster cluster) throws IOException {
         try (ServerSocket taken = new ServerSocket()) {
             taken.setReuseAddress(true);
             taken.bind(new InetSocketAddress("127.0.0.1", port));
@@ -210,7 +207,7 @@ class ProcessBackupTest {
         assertThat(status("/counted", "")).isEqualTo(429);
     }
 
-    private void assertRestored(ProcessCluster cluster, int usage) {
+    private void assertRestored(EmbeddedCluster cluster, int usage) {
         assertThat(status("/private", acme)).isEqualTo(200);
         assertThat(status("/private", banned)).isEqualTo(401);
         assertThat(cluster.get(0, "/v1/whoami", token)).contains("deploy");
@@ -222,21 +219,21 @@ class ProcessBackupTest {
         assertThat(cluster.get(0, "/v1/audit")).contains("/v1/tokens", "/v1/restore?plan=");
     }
 
-    private void awaitSpent(ProcessCluster cluster, long requests) {
+    private void awaitSpent(EmbeddedCluster cluster, long requests) {
         Await.until(() -> requests + " stored requests", () -> spent(cluster) == requests);
     }
 
-    private long spent(ProcessCluster cluster) {
+    private long spent(EmbeddedCluster cluster) {
         return json(cluster, "/v1/limits?policy=three&key=127.0.0.1")
                 .at("/quota/spent")
                 .asLong();
     }
 
-    private long revision(ProcessCluster cluster) {
+    private long revision(EmbeddedCluster cluster) {
         return json(cluster, "/v1/config/parts").path("revision").asLong();
     }
 
-    private static JsonNode json(ProcessCluster cluster, String path) {
+    private static JsonNode json(EmbeddedCluster cluster, String path) {
         try {
             return new ObjectMapper().readTree(cluster.get(0, path));
         } catch (IOException e) {
@@ -254,7 +251,7 @@ class ProcessBackupTest {
         return output.lines().findFirst().orElseThrow();
     }
 
-    private String weir(ProcessCluster cluster, int status, String line) {
+    private String weir(EmbeddedCluster cluster, int status, String line) {
         return TestCli.run(cluster, folder, folder.resolve("first/admin-token"), status, line);
     }
 }

@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.Answer;
-import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
@@ -25,15 +26,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One core node and two edge nodes as real processes. The edge nodes are most of the nodes, and the cluster does not need them. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessEdgeTest {
+/** One core node and two edge nodes. The edge nodes are most of the nodes, and the cluster does not need them. */
+@Tag("cluster")
+class EdgeEndToEndTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;
     private static final int OTHER_EDGE = 2;
@@ -69,51 +70,69 @@ class ProcessEdgeTest {
             consumers: [{ name: loser, api-keys: [{ sha256: "@KEY@" }] }]
             """;
 
+    private static final String[] SETTINGS = {
+        EDGE + ":weir.node.role=edge",
+        OTHER_EDGE + ":weir.node.role=edge",
+        // This one finds the core node by its name in DNS.
+        OTHER_EDGE + ":weir.cluster.seeds=[]",
+        OTHER_EDGE + ":weir.cluster.discovery.service=localhost",
+        OTHER_EDGE + ":weir.cluster.address=127.0.0.2",
+        OTHER_EDGE + ":weir.cluster.port=@CLUSTER@"
+    };
+
     private final AtomicInteger fetches = new AtomicInteger();
     private String document = "";
 
     @SuppressWarnings("NullAway.Init")
-    private ProcessCluster cluster;
+    private NodeCluster cluster;
 
     @TempDir
     private Path folder;
 
+    private final TestBackend first = TestBackend.saying("a");
+    private final TestBackend second = TestBackend.saying("b");
+    private final TestBackend origin = TestBackend.answering(
+            request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 6\r\n\r\n%06d"
+                    .formatted(fetches.incrementAndGet()));
+
+    @BeforeEach
+    void fillIn() {
+        document = DOCUMENT.replace("@A@", first.address())
+                .replace("@B@", second.address())
+                .replace("@ORIGIN@", origin.address())
+                .replace("@KEY@", Hashes.sha256(KEY));
+    }
+
+    @AfterEach
+    void stop() {
+        List.of(first, second, origin).forEach(TestBackend::close);
+    }
+
     @Test
     void edgeNodesAreCompleteGatewaysAndTheirLossStopsNothing() throws Exception {
-        try (TestBackend first = TestBackend.saying("a");
-                TestBackend second = TestBackend.saying("b");
-                TestBackend origin = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 6\r\n\r\n%06d"
-                                .formatted(fetches.incrementAndGet()))) {
-            document = DOCUMENT.replace("@A@", first.address())
-                    .replace("@B@", second.address())
-                    .replace("@ORIGIN@", origin.address())
-                    .replace("@KEY@", Hashes.sha256(KEY));
-            try (ProcessCluster started = ProcessCluster.start(
-                    folder,
-                    3,
-                    document,
-                    EDGE + ":weir.node.role=edge",
-                    OTHER_EDGE + ":weir.node.role=edge",
-                    // This one finds the core node by its name in DNS.
-                    OTHER_EDGE + ":weir.cluster.seeds=[]",
-                    OTHER_EDGE + ":weir.cluster.discovery.service=localhost",
-                    OTHER_EDGE + ":weir.cluster.address=127.0.0.2",
-                    OTHER_EDGE + ":weir.cluster.port=@CLUSTER@")) {
-                cluster = started;
-                assertThat(roles(EDGE)).containsExactly("core", "edge", "edge");
-                changeReachesAll();
-                revocationReachesAll();
-                certificateReachesAll();
-                edgeNodesAnswerAcmeChallenges();
-                drainAndWeightReachAll(first.address());
-                sessionsAreShared();
-                quotaIsShared();
-                cacheIsShared();
-                frozenNodeIsNamedAndCatchesUp();
-                stoppedNodeHandsOver();
-                crashOfAllStopsNothing();
-            }
+        try (NodeCluster started = EmbeddedCluster.start(folder, 3, document, SETTINGS)) {
+            cluster = started;
+            assertThat(roles(EDGE)).containsExactly("core", "edge", "edge");
+            changeReachesAll();
+            revocationReachesAll();
+            certificateReachesAll();
+            drainAndWeightReachAll(first.address());
+            sessionsAreShared();
+            quotaIsShared();
+            cacheIsShared();
+            stoppedNodeHandsOver();
+            crashOfAllStopsNothing();
+        }
+    }
+
+    @Test
+    @Tag("process")
+    void edgeNodesServeAnAuthorityAndCatchUpAfterAFreeze() throws Exception {
+        try (ProcessCluster started = ProcessCluster.start(folder, 3, document, SETTINGS)) {
+            cluster = started;
+            document += "certificates:\n";
+            edgeNodesAnswerAcmeChallenges();
+            frozenNodeIsNamedAndCatchesUp(started);
         }
     }
 
@@ -259,12 +278,12 @@ class ProcessEdgeTest {
         assertThat(bodies("/cached/" + keys, "")).doesNotContain(before);
     }
 
-    private void frozenNodeIsNamedAndCatchesUp() {
-        cluster.signal(EDGE, "STOP");
+    private void frozenNodeIsNamedAndCatchesUp(ProcessCluster processes) {
+        processes.signal(EDGE, "STOP");
         assertThat(change(CORE, "missed")).contains("node-1");
         Await.until(() -> "it is removed", () -> roles(CORE).size() == 2);
         assertThat(change(OTHER_EDGE, "missed again")).contains("node-1");
-        cluster.signal(EDGE, "CONT");
+        processes.signal(EDGE, "CONT");
         assertThat(get(EDGE, "/change", "").body()).isEqualTo("missed again");
         Await.until(() -> "it is back", () -> roles(CORE).size() == 3);
     }

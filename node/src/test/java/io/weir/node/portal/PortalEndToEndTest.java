@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.node.testkit.Chromium;
-import io.weir.node.testkit.ClusterSlot;
-import io.weir.node.testkit.FakeTime;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
 import io.weir.node.testkit.TestCli;
@@ -21,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -33,14 +30,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A company's way from the public page to the bill, in a browser and through an edge node. The API has another host than the portal. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 @NeedsFeature(PORTAL)
-class ProcessPortalTest {
+class PortalEndToEndTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;
     private static final String DOCUMENT =
@@ -92,7 +87,7 @@ class ProcessPortalTest {
     private Path folder;
 
     @SuppressWarnings("NullAway.Init")
-    private ProcessCluster cluster;
+    private EmbeddedCluster cluster;
 
     @SuppressWarnings("NullAway.Init")
     private Chromium browser;
@@ -107,14 +102,10 @@ class ProcessPortalTest {
                         "@CLIENT_SECRET@",
                         Files.writeString(folder.resolve("client-secret"), TestIssuer.SECRET)
                                 .toString());
-        Path clock = FakeTime.set(folder.resolve("clock"), Instant.now());
-        String[] settings = Stream.concat(
-                        FakeTime.following(clock).stream(),
-                        Stream.of(EDGE + ":weir.node.role=edge", ProcessCluster.CONFIRM_WITHIN + "=20s"))
-                .toArray(String[]::new);
         try (issuer;
                 backend;
-                ProcessCluster nodes = ProcessCluster.start(folder.resolve("cluster"), 2, document, settings);
+                EmbeddedCluster nodes =
+                        EmbeddedCluster.start(folder.resolve("cluster"), 2, document, EDGE + ":weir.node.role=edge");
                 Chromium chromium = new Chromium(
                         folder,
                         List.of(
@@ -133,7 +124,7 @@ class ProcessPortalTest {
             assertThat(browser.consoleErrors())
                     .allMatch(line -> line.matches("(?s).*(favicon|'TrustedScript'|Function constructor).*"));
             readTheOperatorsRecords();
-            readTheBillInTheNextMonth(clock);
+            readTheBillInTheNextMonth();
             deleteTheCustomer();
         }
     }
@@ -267,7 +258,7 @@ class ProcessPortalTest {
         assertThat(weir("consumer usage")).contains("\n" + customer + ",").doesNotContain("\nmax,", "\neva,");
     }
 
-    private void readTheBillInTheNextMonth(Path clock) throws IOException {
+    private void readTheBillInTheNextMonth() throws IOException {
         cluster.send(
                 EDGE,
                 "PATCH",
@@ -275,7 +266,7 @@ class ProcessPortalTest {
                 "application/merge-patch+json",
                 "{\"external-id\":\"cus_7\"}");
         YearMonth month = YearMonth.now(ZoneOffset.UTC);
-        FakeTime.set(clock, month.plusMonths(1).atDay(1).atTime(0, 2).toInstant(ZoneOffset.UTC));
+        cluster.clock.setTo(month.plusMonths(1).atDay(1).atTime(0, 2).toInstant(ZoneOffset.UTC));
         Await.until(() -> "the month is closed", () -> cluster.send(EDGE, "GET", "/v1/bills", "")
                 .body()
                 .matches(".*\"month\":\"" + month + "\".*\"open\":\\[\"" + month.plusMonths(1) + ".*"));

@@ -3,10 +3,9 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.certificates.local.CertFolder;
-import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -24,16 +23,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What happens to three nodes in the course of time, as real processes and under load: updates, crashes, a freeze, lost and old data, a
+ * What happens to three nodes in the course of time, under load: updates, crashes, a cut, lost and old data, a
  * missing file. The configuration is changed after each event.
  */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
-class ProcessDayTest {
+@Tag("cluster")
+class DayEndToEndTest {
     private static final int NODES = 3;
     private static final int CLIENTS = Scale.of(3, 9);
 
@@ -71,7 +68,7 @@ class ProcessDayTest {
         Files.createDirectories(chain.getParent());
         Files.copy(made.chain(), chain);
         Files.copy(made.key(), folder.resolve("site/server.key"));
-        try (ProcessCluster cluster = ProcessCluster.start(folder, NODES, DOCUMENT.replace("@CHANGE@", "0"))) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, NODES, DOCUMENT.replace("@CHANGE@", "0"))) {
             List<Integer> ports =
                     IntStream.range(0, NODES).mapToObj(cluster::dataPort).toList();
             try (RetryingClients clients = new RetryingClients(CLIENTS, ports, "/")) {
@@ -83,7 +80,7 @@ class ProcessDayTest {
                 updateWithLostAndOldData(cluster, old);
                 crashOfOne(cluster);
                 crashOfTwo(cluster);
-                freeze(cluster);
+                cut(cluster);
 
                 assertThat(clients.lost()).as("lost while a node was there").isEmpty();
                 assertThat(clients.answered()).isGreaterThan(100);
@@ -93,7 +90,7 @@ class ProcessDayTest {
     }
 
     /** One node loses its data directory during its update, another one gets an old copy of its own back. */
-    private void updateWithLostAndOldData(ProcessCluster cluster, Path old) throws IOException {
+    private void updateWithLostAndOldData(EmbeddedCluster cluster, Path old) throws IOException {
         for (int node = 1; node < NODES; node++) {
             assertThat(cluster.node(node).terminate()).as("exit status").isZero();
             Path data = folder.resolve("node-" + node);
@@ -109,7 +106,7 @@ class ProcessDayTest {
     }
 
     /** The node also misses a maintenance switch. */
-    private void crashOfOne(ProcessCluster cluster) {
+    private void crashOfOne(EmbeddedCluster cluster) {
         assertThat(maintenance(cluster, "other/on").statusCode()).isEqualTo(404);
         Await.until(
                 () -> "all nodes confirm",
@@ -136,23 +133,23 @@ class ProcessDayTest {
                 .contains(503));
     }
 
-    private static HttpResponse<String> maintenance(ProcessCluster cluster, String path) {
+    private static HttpResponse<String> maintenance(EmbeddedCluster cluster, String path) {
         return cluster.post(0, "/v1/maintenance/" + path, "", cluster.token());
     }
 
-    private static List<Integer> statusesOfWorks(ProcessCluster cluster) {
+    private static List<Integer> statusesOfWorks(EmbeddedCluster cluster) {
         return IntStream.range(0, NODES)
                 .mapToObj(node -> status(cluster, node, "/works"))
                 .toList();
     }
 
-    private static int status(ProcessCluster cluster, int node, String target) {
+    private static int status(EmbeddedCluster cluster, int node, String target) {
         try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
             return client.get(target).status();
         }
     }
 
-    private void crashOfTwo(ProcessCluster cluster) {
+    private void crashOfTwo(EmbeddedCluster cluster) {
         cluster.node(0).kill();
         cluster.node(1).kill();
         Await.until(() -> "it is told that the majority is gone", () -> log(cluster, 2)
@@ -171,18 +168,18 @@ class ProcessDayTest {
         awaitAgreement(cluster);
     }
 
-    private void freeze(ProcessCluster cluster) {
+    private void cut(EmbeddedCluster cluster) {
         String before = log(cluster, 0);
-        cluster.signal(1, "STOP");
+        cluster.links.isolate(1);
         Await.until(
-                () -> "the freeze is told",
+                () -> "the cut is logged",
                 () -> log(cluster, 0).substring(before.length()).contains("cannot be reached"));
         change(cluster, 0);
-        cluster.signal(1, "CONT");
+        cluster.links.heal();
         awaitAgreement(cluster);
     }
 
-    private void startWithoutCertificate(ProcessCluster cluster, Path chain) throws IOException {
+    private void startWithoutCertificate(EmbeddedCluster cluster, Path chain) throws IOException {
         assertThat(cluster.node(0).terminate()).as("exit status").isZero();
         change(cluster, 1);
         Path hidden = chain.resolveSibling("hidden.pem");
@@ -199,7 +196,7 @@ class ProcessDayTest {
     }
 
     /** Two of three go on with the newest configuration and their revocations, also without the first seed. */
-    private void endAllAtOnce(ProcessCluster cluster) {
+    private void endAllAtOnce(EmbeddedCluster cluster) {
         String revocation = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256("lost") + "\"}";
         Await.until(
                 () -> "all nodes confirm",
@@ -220,21 +217,21 @@ class ProcessDayTest {
     }
 
     /** Until it is acknowledged: after a crash nobody may be there for a moment to take it. */
-    private void change(ProcessCluster cluster, int through) {
+    private void change(EmbeddedCluster cluster, int through) {
         String document = DOCUMENT.replace("@CHANGE@", Integer.toString(++changes));
         Await.until(
                 () -> "change " + changes + " is acknowledged",
                 () -> cluster.tryPut(through, document).statusCode() == 200);
     }
 
-    private void awaitAgreement(ProcessCluster cluster) {
+    private void awaitAgreement(EmbeddedCluster cluster) {
         String newest = Integer.toString(changes);
         Await.until(() -> "all nodes have change " + newest, () -> IntStream.range(0, NODES)
                 .allMatch(node -> newest.equals(servedInOrder(cluster, node))));
     }
 
     /** No node serves an earlier change than before, or one that was refused. */
-    private String servedInOrder(ProcessCluster cluster, int node) {
+    private String servedInOrder(EmbeddedCluster cluster, int node) {
         String served = served(cluster.dataPort(node));
         assertThat(served).isNotEqualTo("refused");
         if (served.matches("\\d+")) {
@@ -252,7 +249,7 @@ class ProcessDayTest {
         }
     }
 
-    private static String log(ProcessCluster cluster, int node) {
+    private static String log(EmbeddedCluster cluster, int node) {
         return cluster.node(node).output();
     }
 

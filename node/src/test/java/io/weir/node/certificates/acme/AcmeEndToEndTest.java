@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Pebble;
-import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real node and a real ACME server: what was ordered is there again after the node was killed. */
 @Tag("process")
-class ProcessAcmeTest {
+class AcmeEndToEndTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PLAIN =
             """
@@ -46,7 +46,7 @@ class ProcessAcmeTest {
     @Test
     void whatWasOrderedIsThereAgainAfterTheNodeWasKilled() throws Exception {
         try (Pebble pebble = new Pebble(folder);
-                ProcessCluster cluster = ProcessCluster.start(folder, 1, PLAIN)) {
+                EmbeddedCluster cluster = EmbeddedCluster.start(folder, 1, PLAIN)) {
             pebble.start(cluster.dataPort(0), cluster.tlsPort(0), false);
             cluster.put(0, cluster.document(SECURE.replace("@ACME@", pebble.directory())));
             Await.until(
@@ -65,7 +65,7 @@ class ProcessAcmeTest {
         }
     }
 
-    private static JsonNode order(ProcessCluster cluster) {
+    private static JsonNode order(EmbeddedCluster cluster) {
         try {
             return JSON.readTree(cluster.get(0, "/v1/certificates/shop")).path("order");
         } catch (IOException e) {
@@ -73,7 +73,7 @@ class ProcessAcmeTest {
         }
     }
 
-    private static boolean shows(ProcessCluster cluster, Pebble pebble) {
+    private static boolean shows(EmbeddedCluster cluster, Pebble pebble) {
         try {
             return shown(cluster, pebble) != null;
         } catch (UncheckedIOException e) {
@@ -81,7 +81,7 @@ class ProcessAcmeTest {
         }
     }
 
-    private static X509Certificate shown(ProcessCluster cluster, Pebble pebble) {
+    private static X509Certificate shown(EmbeddedCluster cluster, Pebble pebble) {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", cluster.tlsPort(0));
         try (WireClient client = WireClient.secure(address, pebble.trusting(), "shop.example.com")) {
             client.send("GET /note HTTP/1.1\r\nHost: shop.example.com\r\n\r\n");
