@@ -18,6 +18,7 @@
     <module>kubernetes</module>
     <module>importers</module>
     <module>node</module>
+    <module>suite</module>
   </modules>
 
   <properties>
@@ -50,16 +51,12 @@
     <weir.lint.foreign>-Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF -Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:BugPatternNaming:OFF -Xep:BundleDeserializationCast:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:CloseableProvides:OFF -Xep:CompileTimeConstant:OFF -Xep:DaggerProvidesNull:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotClaimAnnotations:OFF -Xep:DoNotMock:OFF -Xep:DoNotMockAutoValue:OFF -Xep:EmptySetMultibindingContributions:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:ExtendingJUnitAssert:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF -Xep:ForOverride:OFF -Xep:FragmentInjection:OFF -Xep:FragmentNotInstantiable:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF -Xep:GuiceInjectOnFinalField:OFF -Xep:GuiceNestedCombine:OFF -Xep:ICCProfileGetInstance:OFF -Xep:InjectInvalidTargetingOnScopingAnnotation:OFF -Xep:InjectMoreThanOneScopeAnnotationOnClass:OFF -Xep:InjectOnConstructorOfAbstractClass:OFF -Xep:InjectOnMemberAndConstructor:OFF -Xep:InjectScopeAnnotationOnInterfaceOrAbstractClass:OFF -Xep:InjectedConstructorAnnotations:OFF -Xep:InlineMeInliner:OFF -Xep:InlineMeSuggester:OFF -Xep:InlineMeValidator:OFF -Xep:IsLoggableTagLength:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:JavaxInjectOnFinalField:OFF -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MislabeledAndroidString:OFF -Xep:MisplacedScopeAnnotations:OFF -Xep:MissingRefasterAnnotation:OFF -Xep:MissingTestCall:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MoreThanOneInjectableConstructor:OFF -Xep:MultimapKeys:OFF -Xep:NonFinalCompileTimeConstant:OFF -Xep:OutlineNone:OFF -Xep:OverlappingQualifierAndScopeAnnotation:OFF -Xep:OverridesGuiceInjectableMethod:OFF -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ParcelableCreator:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProvidesMethodOutsideOfModule:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF -Xep:RuleNotRun:OFF -Xep:RxReturnValueIgnored:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:SwigMemoryLeak:OFF -Xep:TestParametersNotInitialized:OFF -Xep:ThreadBuilderNameWithPlaceholder:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryCopy:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:UseBinds:OFF -Xep:WakelockReleasedDangerously:OFF -Xep:WithSignatureDiscouraged:OFF</weir.lint.foreign>
     <argLine/>
     <aws.version>2.61.5</aws.version>
-    <weir.test.tmp>${java.io.tmpdir}</weir.test.tmp>
-    <weir.long>false</weir.long>
-    <!-- The optimizing compiler costs more than it gains in a short run. -->
-    <weir.test.jit>1</weir.test.jit>
-    <weir.test.timeout>10m</weir.test.timeout>
+    <!-- The profile lint sets these. -->
+    <enforcer.skip>true</enforcer.skip>
+    <weir.processors>none</weir.processors>
+    <weir.scala.warnings>-nowarn</weir.scala.warnings>
     <weir.specs.phase>process-test-resources</weir.specs.phase>
-    <weir.faults.phase>test</weir.faults.phase>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- LMDB and the io_uring/epoll transports reach into java.nio; the launcher passes the same flags. -->
-    <weir.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</weir.jvm.opens>
   </properties>
 
   <dependencyManagement>
@@ -188,46 +185,24 @@
             <release>17</release>
             <parameters>true</parameters>
             <fork>false</fork>
-            <showWarnings>true</showWarnings>
+            <proc>${weir.processors}</proc>
             <compilerArgs>
-              <!-- classfile: acme4j's classes name annotations that they come without -->
-              <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
-              <arg>-Werror</arg>
               <!-- Otherwise each shape of concatenation generates classes at its first use, which slows a node's start. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:NarrowingCompoundAssignment:OFF -Xep:StringSplitter:OFF -Xep:AddressSelection:OFF -Xep:LabelledBreakTarget:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:UnnecessaryParentheses:OFF -Xep:OperatorPrecedence:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ImmutableEnumChecker:OFF -Xep:ArrayRecordComponent:OFF ${weir.lint.foreign}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${weir.jvm.opens} "-Djava.io.tmpdir=${weir.test.tmp}" -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms1g -Xmn500m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
-            <systemPropertyVariables>
-              <weir.long>${weir.long}</weir.long>
-              <!-- A leak is reported with the place of its allocation; a stack trace for each access is slow. -->
-              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
-            </systemPropertyVariables>
-            <!-- Spreads the tests with processes, so that forks seldom wait for a ClusterSlot. The longest ones come early. -->
-            <runOrder>alphabetical</runOrder>
+            <!-- For coverage and for IDEs. ./weir test has a runner of its own, in the module suite. -->
+            <argLine>@{argLine} "@${maven.multiModuleProjectDirectory}/.mvn/test-jvm.args" -Xmx2g</argLine>
+            <excludedGroups>process</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests in Java, specs in Scala. -->
             <includes><include>**/*Test.class</include><include>**/*Spec.class</include></includes>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <!-- A test that hangs fails by name, with a thread dump in its output. -->
-            <properties>
-              <configurationParameters>
-                junit.jupiter.execution.timeout.default = ${weir.test.timeout}
-                junit.jupiter.execution.timeout.threaddump.enabled = true
-              </configurationParameters>
-            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -239,7 +214,6 @@
               <palantirJavaFormat><version>2.75.0</version></palantirJavaFormat>
             </java>
           </configuration>
-          <executions><execution><goals><goal>check</goal></goals><phase>verify</phase></execution></executions>
         </plugin>
         <plugin>
           <groupId>org.jacoco</groupId>
@@ -259,7 +233,7 @@
             <recompileMode>all</recompileMode>
             <!-- Specs use main classes only; parsing the Java tests as well would double the time. -->
             <includes><include>**/*.scala</include></includes>
-            <args><arg>-deprecation</arg><arg>-feature</arg><arg>-Xfatal-warnings</arg><arg>-release</arg><arg>17</arg></args>
+            <args><arg>-deprecation</arg><arg>-feature</arg><arg>${weir.scala.warnings}</arg><arg>-release</arg><arg>17</arg></args>
           </configuration>
         </plugin>
       </plugins>
@@ -293,45 +267,36 @@
       <build><plugins><plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin></plugins></build>
     </profile>
     <profile>
-      <id>long</id>
+      <!-- The linters, for ./weir test. It builds into another folder, so that it never finds classes that were compiled without them. -->
+      <id>lint</id>
       <properties>
-        <weir.long>true</weir.long>
-        <weir.test.jit>4</weir.test.jit>
-        <weir.test.timeout>2h</weir.test.timeout>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Tests without the linters, which ./weir test runs beside them. It builds into another folder, so that a distribution never has classes that were not linted. -->
-      <id>unlinted</id>
-      <properties>
-        <enforcer.skip>true</enforcer.skip>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <enforcer.skip>false</enforcer.skip>
+        <weir.processors/>
+        <weir.scala.warnings>-Xfatal-warnings</weir.scala.warnings>
       </properties>
       <build>
-        <directory>${project.basedir}/target/unlinted</directory>
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration><compilerArgs combine.self="override"><arg>-XDstringConcat=inline</arg></compilerArgs><annotationProcessorPaths combine.self="override"/><proc>none</proc></configuration>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <!-- classfile: acme4j's classes name annotations that they come without -->
+                <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:NarrowingCompoundAssignment:OFF -Xep:StringSplitter:OFF -Xep:AddressSelection:OFF -Xep:LabelledBreakTarget:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:UnnecessaryParentheses:OFF -Xep:OperatorPrecedence:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ImmutableEnumChecker:OFF -Xep:ArrayRecordComponent:OFF ${weir.lint.foreign}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration>
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Writes no classes or resources, so that ./weir test can run Maven twice at once. -->
-      <id>compiled</id>
-      <properties><weir.specs.phase>none</weir.specs.phase></properties>
-      <build>
-        <plugins>
-          <plugin><artifactId>maven-resources-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
-          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skipMain>true</skipMain><skip>true</skip></configuration></plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- The module node overrides it. -->
-      <id>only-node</id>
-      <properties><skipTests>true</skipTests></properties>
     </profile>
   </profiles>
 </project>

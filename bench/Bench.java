@@ -1,5 +1,5 @@
 /**
- * {@code ./weir bench}: Weir beside nginx and HAProxy. {@link Options} has the usage.
+ * {@code ./weir bench}: Weir beside nginx and HAProxy. {@code usage.txt} has the options.
  *
  * <p>{@code cluster} and {@code overload} are different: see {@link ClusterBench} and {@link OverloadBench}.
  *

@@ -11,25 +11,4 @@
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- The default generates code for each concatenation at its first use, which delays every command. -->
-          <compilerArgs combine.children="append"><arg>-XDstringConcat=inline</arg></compilerArgs>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
-  <profiles>
-    <profile>
-      <id>unlinted</id>
-      <build>
-        <plugins>
-          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><compilerArgs combine.self="override"/></configuration></plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -5,10 +5,6 @@
   <artifactId>weir-node</artifactId>
   <name>Weir node</name>
   <description>Puts the core and the features together, and has the commands that need all of them</description>
-  <properties>
-    <!-- Test JVMs. ./weir test runs a third one for the other modules, because tests of clusters mostly wait. -->
-    <forkCount>2</forkCount>
-  </properties>
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-importers</artifactId><version>${project.version}</version></dependency>
@@ -48,26 +44,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution><id>default-test</id><configuration><excludedGroups>faults</excludedGroups></configuration></execution>
-          <!-- The promises of a cluster include times, so it gets the machine for itself. -->
-          <execution>
-            <id>faults</id>
-            <phase>${weir.faults.phase}</phase>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <groups>faults</groups>
-              <forkCount>1</forkCount>
-              <includes combine.self="override">
-                <include>**/ProcessFaultsTest.class</include>
-                <include>**/ProcessPartitionTest.class</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration><archive><manifest>
           <mainClass>io.weir.node.app.Main</mainClass>
@@ -104,7 +80,6 @@
     </plugins>
   </build>
   <profiles>
-    <profile><id>only-node</id><properties><skipTests>false</skipTests></properties></profile>
     <profile>
       <!-- A build that compiles no tests has no test jars. -->
       <id>test-helpers</id>

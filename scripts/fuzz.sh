@@ -94,11 +94,11 @@ run_fuzz() {
             maven -q -N dependency:copy "-Dartifact=com.code-intelligence:$artifact:$jazzer_version" "-DoutputDirectory=$jars" ||
             fail "Jazzer could not be fetched."
     done
-    maven -q -Punlinted -Dweir.specs.phase=none -am -pl "$(echo "$chosen" | cut -d ' ' -f 2 | sort -u | paste -s -d , -)" \
-        test-compile dependency:build-classpath -Dmdep.outputFile=target/unlinted/fuzz.classpath || fail "the build failed."
+    maven -q -Dweir.specs.phase=none -am -pl "$(echo "$chosen" | cut -d ' ' -f 2 | sort -u | paste -s -d , -)" \
+        test-compile dependency:build-classpath -Dmdep.outputFile=target/fuzz.classpath || fail "the build failed."
     status=0
     while read -r name module class; do
-        built=$root/$module/target/unlinted
+        built=$root/$module/target
         class_path=$jars/*:$built/test-classes:$built/classes:$(cat "$built/fuzz.classpath")
         fuzz_target "$name" "$root/$module/src/test/resources/fuzz/$name.base64" $((minutes * 60)) || status=1
     done <<TARGETS

@@ -9,7 +9,7 @@ quick_tests() {
 # named_tests CLASS...: the files of these test classes.
 named_tests() {
     for name in "$@"; do
-        find -- */src/test core/*/src/test features/*/src/test -name "$name.java"
+        find -- */src/test core/*/src/test features/*/src/test -name "${name%%#*}.java"
     done
 }
 
@@ -27,11 +27,12 @@ run_fast_tests() {
     cd "$root"
     if [ $# = 0 ]; then
         tests=$(changed_tests | sort -u)
-    elif [ "${1%Test}" != "$1" ]; then
+    elif case $1 in *Test | *Test#*) true ;; *) false ;; esac then
         for class in "$@"; do
             [ -n "$(named_tests "$class")" ] || fail "there is no test class '$class' (expected a name such as RolesTest)"
         done
-        tests=$(named_tests "$@")
+        run_classes "$(named_tests "$@")" "$@"
+        exit
     else
         [ $# = 1 ] || fail "usage: weir test MODULE, or weir test CLASS..."
         for module in "${1%/}" "core/$1" "features/$1" ''; do
@@ -45,70 +46,61 @@ run_fast_tests() {
         echo "weir: no tests to run: no source has changed since the last commit." >&2
         exit 0
     fi
+    # shellcheck disable=SC2046
+    run_classes "$tests" --without=process $(echo "$tests" | sed 's:.*/::; s:\.java$::')
+    exit
+}
+
+# run_classes FILES SUITE-ARGUMENT...: compiles the modules of these files without the linters, and runs tests with only their class path.
+run_classes() {
+    modules=$(echo "$1" | sed 's:/src/.*::' | sort -u)
+    shift
+    prepare_tests
+    # shellcheck disable=SC2086
+    compile_tests target $modules -- -Dweir.specs.phase=none -am -pl "$(echo $modules suite | tr ' ' ,)" && suite "$@"
+}
+
+prepare_tests() {
     find_java
     find_maven
-    remove_reports
-    status=0
-    maven -Punlinted -Dweir.specs.phase=none -DforkCount=2 \
-        -am -pl "$(echo "$tests" | sed 's:/src/.*::' | sort -u | paste -s -d , -)" \
-        "-Dtest=$(echo "$tests" | sed 's:.*/src/test/java/::' | paste -s -d , -)" test || status=1
-    summarize 5
-    exit $status
+    cd "$root"
+    reports=$root/target/test-reports
+    rm -rf "$reports" node/target/faults/*/report.txt
+    mkdir -p "$reports"
+    make_scratch
 }
 
-# reports COMMAND...: runs it with the reports of all test classes.
-reports() {
-    find . -path '*/target/unlinted/surefire-reports/TEST-*.xml' -exec "$@" {} +
+# compile_tests FOLDER MODULE... -- MAVEN-ARGUMENT...: sets $class_path to that of these modules' tests. FOLDER is where Maven builds.
+compile_tests() {
+    built=$1
+    shift
+    folders=
+    while [ "$1" != -- ]; do
+        folders="$folders $1/$built"
+        shift
+    done
+    shift
+    maven_steps "$root/target/compile.log" "$@" test-compile dependency:build-classpath "-Dmdep.outputFile=$built/test.classpath" || return 1
+    class_path=$(for folder in $folders "suite/$built"; do
+        printf '%s\n' "$root/$folder/test-classes" "$root/$folder/classes"
+        tr : '\n' <"$folder/test.classpath"
+        echo
+    done | awk 'NF && !seen[$0]++' | paste -s -d : -)
 }
 
-remove_reports() {
-    rm -rf ./*/target/unlinted/surefire-reports core/*/target/unlinted/surefire-reports \
-        features/*/target/unlinted/surefire-reports node/target/faults/*/report.txt
+# suite ARGUMENT...: see Suite.java. WEIR_TEST_OPTS has more flags for the JVMs, such as -Dweir.seed=7.
+suite() {
+    # shellcheck disable=SC2086
+    (cd "$root/node" && "$java" "@$root/.mvn/test-jvm.args" "-Djava.io.tmpdir=$scratch" ${property:+"$property"} ${WEIR_TEST_OPTS:-} \
+        -cp "$class_path" io.weir.suite.Suite "$reports" "$@" </dev/null)
 }
 
-# summarize COUNT: that many of the slowest test classes, and the tests that were skipped or have failed, with the reason.
-summarize() {
-    reports cat | awk -v count="$1" '
-        function attribute(name) {
-            return match($0, " " name "=\"[^\"]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
-        }
-        function short(name) { sub(/.*\./, "", name); return name }
-        function list(title, lines) { printf "\n%s:%s\n", title, lines == "" ? " none" : lines }
-        /<testsuite / { seconds[short(attribute("name"))] += attribute("time") }
-        /^  <testcase / { test = "\n  " short(attribute("classname")) "." attribute("name") }
-        /^    <skipped/ {
-            reason = attribute("message")
-            if (reason == "") { reason = $0; sub(/.*Exception: (Assumption failed: )?/, "", reason) }
-            skipped = skipped test ": " reason
-        }
-        # The first lines of the message, and the line of the test.
-        /^    <(failure|error)/ { failed = failed test; left = 24; inside = 1; sub(/^    <[^>]*>(<!\[CDATA\[)?/, "") }
-        inside && /^\tat / { left = 0 }
-        inside && /^\tat .*Test\.java:/ { sub(/.*\(/, "at "); sub(/\).*/, ""); left = 1; inside = 0 }
-        left > 0 && NF > 0 { failed = failed "\n    " substr($0, 1, 200); left-- }
-        /<\/(failure|error)>/ { left = inside = 0 }
-        END {
-            print "\nSlowest test classes:"
-            fflush()
-            slowest = "sort -rn | head -n " count
-            for (name in seconds) printf "%7.1f s  %s\n", seconds[name], name | slowest
-            close(slowest)
-            list("Skipped", skipped)
-            list("Failed", failed)
-        }'
-}
-
-# The linters, the formatter and the distribution. At a low priority, they use the CPU while tests wait.
-lint() {
-    MAVEN_OPTS="-Xms1g -Xmn600m ${MAVEN_OPTS:-}" nice -n 7 mvn -B --no-transfer-progress -Dstyle.color=never -DskipTests -Dweir.specs.phase=none "$@" verify \
-        </dev/null >target/lint.log 2>&1
-}
-
-# Two runs of Maven must not download at once. If the linters lack a library, they wait until the tests have all of theirs.
-lint_beside_tests() {
-    ! lint --offline || return 0
-    until [ -d node/target/unlinted/surefire-reports ] || [ -f target/tested ]; do sleep 1; done
-    lint
+# run_in_node CLASS [FLAG]: for the runs that take too long for a suite. Its output goes to target/run.log.
+run_in_node() {
+    prepare_tests
+    compile_tests target node -- -Dweir.specs.phase=none || exit 2
+    property=${2:-}
+    suite "$1" >target/run.log 2>&1
 }
 
 # Sets $scratch, a new folder for the files of tests. Nodes sync much of what they write, so it is in memory if 4 GB are free there.
@@ -139,7 +131,7 @@ need_fault_tools() {
     [ -n "$(faketime_library)" ] || missing="$missing libfaketime"
 }
 
-# run_faults [SEED [MINUTES [adapted|regions]]], or run_faults SCENARIO
+# run_faults [SEED [MINUTES [regions]]], or run_faults SCENARIO
 run_faults() {
     failure=2
     scenarios=$(sed -n 's/^    \([A-Z_]*\) {$/\1/p' "$root/node/src/test/java/io/weir/node/faults/Scenario.java" | tr 'A-Z_\n' 'a-z- ')
@@ -149,8 +141,8 @@ run_faults() {
         request=$1
         folder=node/target/faults/$1
     else
-        [ $# -le 2 ] || [ "$# $3" = "3 adapted" ] || [ "$# $3" = "3 regions" ] ||
-            fail "usage: weir test --faults [SEED [MINUTES [adapted|regions]]], or weir test --faults SCENARIO"
+        [ $# -le 2 ] || [ "$# $3" = "3 regions" ] ||
+            fail "usage: weir test --faults [SEED [MINUTES [regions]]], or weir test --faults SCENARIO"
         echo "$seed" | grep -qxE '[0-9]{1,18}' || fail "'$seed' is no seed (expected a whole number, or alone one of: ${scenarios% })"
         echo "$minutes" | grep -qxE '[1-9][0-9]{0,1}' || fail "'$minutes' is no number of minutes (expected 1 to 99)"
         request="schedule $seed $minutes${3:+ $3}"
@@ -161,23 +153,17 @@ run_faults() {
     need_fault_tools
     # shellcheck disable=SC2086
     [ -z "$missing" ] || install $missing
-    find_java
-    find_maven
-    cd "$root"
-    remove_reports
-    mkdir -p target
     status=0
-    maven -Punlinted -Dweir.specs.phase=none -am -pl node -Dtest=RequestedRun "-Dweir.faults=$request" test \
-        >target/faults.log 2>&1 || status=1
+    run_in_node RequestedRun "-Dweir.faults=$request" || status=1
     if [ -f "$folder/report.txt" ]; then
         cat "$folder/report.txt"
         echo
         echo "The whole history and the logs of the nodes are in $folder."
     elif [ $status = 0 ]; then
-        summarize 0 | sed -n '/^Skipped/,/^$/p'
+        sed -n '/^Skipped/,/^$/p' target/run.log
         status=2
     else
-        tail -n 40 target/faults.log
+        tail -n 40 target/run.log
         status=2
     fi
     exit $status
@@ -191,18 +177,14 @@ run_regions_bench() {
     need_fault_tools
     # shellcheck disable=SC2086
     [ -z "$missing" ] || install $missing
-    find_java
-    find_maven
-    cd "$root"
-    mkdir -p target
-    rm -f node/target/regions.txt
+    rm -f "$root"/node/target/regions.txt
     echo "weir: three regions for about 4 min, after the build" >&2
     status=0
-    maven -Punlinted -Dweir.specs.phase=none -am -pl node -Dtest=RegionsBench test >target/regions.log 2>&1 || status=1
+    run_in_node RegionsBench || status=1
     if [ -f node/target/regions.txt ]; then
         cat node/target/regions.txt
     else
-        tail -n 40 target/regions.log
+        tail -n 40 target/run.log
         status=2
     fi
     exit $status
@@ -214,16 +196,11 @@ run_soak() {
     [ $# -le 1 ] || fail "usage: weir test --soak [MINUTES]"
     minutes=${1:-60}
     echo "$minutes" | grep -qxE '[1-9][0-9]{0,2}' || fail "'$minutes' is no number of minutes (expected 1 to 999)"
-    find_java
-    find_maven
-    cd "$root"
-    mkdir -p target
-    rm -f node/target/soak.txt
+    rm -f "$root"/node/target/soak.txt
     echo "weir: soak test for $minutes min, after the build. The samples appear in node/target/soak.txt" >&2
     status=0
-    maven -Punlinted -Dweir.specs.phase=none -am -pl node -Dtest=ProcessSoakTest "-Dweir.soak=$minutes" test \
-        >target/soak.log 2>&1 || status=1
-    [ $status = 0 ] || tail -n 40 target/soak.log
+    run_in_node ProcessSoakTest "-Dweir.soak=$minutes" || status=1
+    [ $status = 0 ] || tail -n 40 target/run.log
     [ ! -f node/target/soak.txt ] || cat node/target/soak.txt
     exit $status
 }
@@ -258,19 +235,97 @@ run_invoice() {
     exec node invoice.mjs "$root/weir" "${1:-10000}"
 }
 
-# run_all_modules MAVEN-ARGUMENT...: Maven would test a module only after those that it uses, and node has the tests that wait most.
-# So one run of Maven tests node, and a second one the other modules beside it.
-run_all_modules() {
-    # Compiles everything. The one test makes Maven download what it needs for the others.
-    maven -T 2 -Dtest=TestKindTest "$@" test || return 1
-    maven -Pcompiled -pl '!node' "$@" test >target/modules.log 2>&1 &
-    others=$!
+# Installs what the tests with the tag process need.
+install_test_programs() {
+    missing=
+    command -v curl >/dev/null || missing="$missing curl"
+    command -v openssl >/dev/null || missing="$missing openssl"
+    command -v rpmbuild >/dev/null || missing="$missing rpm"
+    # An ACME server for tests, with its DNS.
+    command -v pebble >/dev/null && command -v pebble-challtestsrv >/dev/null || missing="$missing pebble"
+    PATH=$PATH:/usr/sbin command -v knotd >/dev/null || missing="$missing knot"
+    command -v prometheus >/dev/null || missing="$missing prometheus"
+    PATH=$PATH:/usr/sbin:/sbin ldconfig -p | grep -qF libmodsecurity.so.3 || missing="$missing libmodsecurity3"
+    [ -d /usr/share/modsecurity-crs/rules ] || missing="$missing modsecurity-crs"
+    PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
+    PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
+    need_fault_tools
+    need_site_tools
+    # A client of HTTP/3 that is not built on Netty.
+    command -v gtlsclient >/dev/null || missing="$missing ngtcp2-client"
+    command -v chromium >/dev/null || missing="$missing chromium"
+    command -v chromedriver >/dev/null || missing="$missing chromium-driver"
+    # shellcheck disable=SC2086
+    [ -z "$missing" ] || install $missing
+    find_kubernetes || echo "weir: kube-apiserver, etcd or helm is missing, so the tests with Kubernetes are skipped" >&2
+}
+
+# Sets $cpu to the CPU seconds of all programs that this shell has waited for. In a subshell, times would print zero.
+measure_cpu() {
+    times >"$scratch/times"
+    cpu=$(awk -F '[ms ]+' 'NR == 2 { printf "%d", ($1 + $3) * 60 + $2 + $4 }' "$scratch/times")
+}
+
+# step NAME JVMS COMMAND...: runs it, and adds a row to $steps. The command may set $jvms if it knows better.
+step() {
+    step_name=$1
+    jvms=$2
+    shift 2
+    echo "weir: $step_name ..." >&2
+    measure_cpu
+    cpu_before=$cpu
+    began=$(date +%s)
+    result=passed
+    "$@" || result=FAILED
+    measure_cpu
+    steps="$steps$step_name|$result|$(($(date +%s) - began))|$((cpu - cpu_before))|$jvms
+"
+    [ $result = passed ]
+}
+
+# The node's class path comes first, because it has the versions of the distribution.
+compile_with_linters() {
+    # shellcheck disable=SC2046
+    compile_tests target/lint node $(echo */src/test core/*/src/test features/*/src/test | sed 's:/src/test::g') -- -Plint
+}
+
+check_format() {
+    maven -q -T 1C spotless:check
+}
+
+check_site() {
+    build_site >target/site.log 2>&1 || { cat target/site.log && false; }
+}
+
+run_suite() {
+    outcome=0
+    suite "$@" || outcome=1
+    jvms=$(cat "$reports/jvms.txt" 2>/dev/null || echo 0)
+    return $outcome
+}
+
+# run_all_tests [--all | --long]
+run_all_tests() {
+    without=--without=process
+    if [ $# = 1 ]; then
+        without=
+        install_test_programs
+        [ "$1" != --long ] || property=-Dweir.long=true
+    fi
+    prepare_tests
+    steps=
     status=0
-    maven -Pcompiled,only-node -Dweir.faults.phase=none "$@" test || status=1
-    wait $others || status=1
-    others=
-    cat target/modules.log
-    return $status
+    step "compile and lint" 2 compile_with_linters || status=2
+    [ $status != 0 ] || step format 1 check_format || status=1
+    [ $status = 2 ] || [ -n "$without" ] || step site 0 check_site || status=1
+    [ $status = 2 ] || step tests 0 run_suite $without || status=1
+    printf %s "$steps" | awk -F '|' '
+        function row(name, result, seconds, cpu, jvms) { printf "%-18s %-8s %3d min %2d s %8d %6d\n", name, result, seconds / 60, seconds % 60, cpu, jvms }
+        BEGIN { printf "\n%-18s %-8s %12s %8s %6s\n", "step", "result", "time", "CPU s", "JVMs" }
+        { row($1, $2, $3, $4, $5); seconds += $3; cpu += $4; jvms += $5; if ($2 != "passed") failed = 1 }
+        END { row("all", failed ? "FAILED" : "passed", seconds, cpu, jvms) }'
+    echo "The output and the time of each class are in target/test-reports."
+    [ $status = 0 ]
 }
 
 run_tests() {
@@ -303,64 +358,8 @@ run_tests() {
         exit
         ;;
     esac
-    mode=
-    if [ "${1:-}" = --long ]; then
-        shift
-        mode=-Plong
-    fi
-    missing=
-    command -v curl >/dev/null || missing="$missing curl"
-    command -v openssl >/dev/null || missing="$missing openssl"
-    command -v rpmbuild >/dev/null || missing="$missing rpm"
-    # An ACME server for tests, with its DNS.
-    command -v pebble >/dev/null && command -v pebble-challtestsrv >/dev/null || missing="$missing pebble"
-    PATH=$PATH:/usr/sbin command -v knotd >/dev/null || missing="$missing knot"
-    command -v prometheus >/dev/null || missing="$missing prometheus"
-    PATH=$PATH:/usr/sbin:/sbin ldconfig -p | grep -qF libmodsecurity.so.3 || missing="$missing libmodsecurity3"
-    [ -d /usr/share/modsecurity-crs/rules ] || missing="$missing modsecurity-crs"
-    PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
-    PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
-    need_fault_tools
-    need_site_tools
-    # A client of HTTP/3 that is not built on Netty.
-    command -v gtlsclient >/dev/null || missing="$missing ngtcp2-client"
-    command -v chromium >/dev/null || missing="$missing chromium"
-    command -v chromedriver >/dev/null || missing="$missing chromium-driver"
-    # shellcheck disable=SC2086
-    [ -z "$missing" ] || install $missing
-    find_kubernetes || echo "weir: kube-apiserver, etcd or helm is missing, so the tests with Kubernetes are skipped" >&2
-    find_java
-    find_maven
-    cd "$root"
-    began=$(date +%s)
-    remove_reports
-    mkdir -p target
-    rm -f target/tested
-    lint_beside_tests &
-    linting=$!
-    # The shell shields background jobs from Ctrl-C.
-    trap 'for job in $linting ${others:-}; do kill "$job" $(pgrep -P "$job"); done; exit 130' INT TERM
-    make_scratch
-    tests=passed
-    # The modules after a failed test run too. Maven still fails if a test JVM crashes.
-    set -- -Punlinted $mode -Dmaven.test.failure.ignore "-Dweir.test.tmp=$scratch" "$@"
-    case " $* " in *" -Dtest="*) chosen=yes ;; *) chosen= ;; esac
-    if [ -n "$chosen" ]; then
-        maven "$@" test || tests=FAILED
-    else
-        run_all_modules "$@" || tests=FAILED
-    fi
-    touch target/tested
-    linters=passed
-    wait $linting || { linters=FAILED; cat target/lint.log; }
-    build_site >target/site.log 2>&1 || { linters=FAILED; cat target/site.log; }
-    # The promises of a cluster under faults include times, so it gets the whole machine.
-    [ -n "$chosen" ] || maven -Pcompiled -Dtest=ProcessFaultsTest,ProcessPartitionTest "$@" test || tests=FAILED
-    [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED
-    summarize 30
-    printf '\nClusters under faults (node/target/faults):\n'
-    awk 'FNR == 1 || /^  Skipped/ { print "  " $0 }' node/target/faults/*/report.txt 2>/dev/null || echo "  none has run"
-    took=$(($(date +%s) - began))
-    printf '\nTests %s, linters %s, in %d min %d s.\n' $tests $linters $((took / 60)) $((took % 60))
-    [ $tests = passed ] && [ $linters = passed ]
+    case $* in
+    '' | --all | --long) run_all_tests "$@" ;;
+    *) fail "usage: weir test [--all | --long], or see weir --help" ;;
+    esac
 }

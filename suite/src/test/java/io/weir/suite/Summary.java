@@ -1,6 +1,6 @@
-package io.weir.node.suite;
+package io.weir.suite;
 
-import io.weir.node.suite.TestClasses.Entry;
+import io.weir.suite.TestClasses.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +20,13 @@ final class Summary {
     private static final int PROGRESS_EVERY = 50;
 
     private final int total;
+    private final boolean allowsJvms;
     private final long startNanos = System.nanoTime();
     private final List<Row> rows = new ArrayList<>();
     private final Set<Long> pids = new HashSet<>();
     private final Map<WorkerProcess, Integer> newJvms = new HashMap<>();
 
-    private record Row(String kind, ClassResult result, int jvms) {
+    private record Row(Entry.Kind kind, ClassResult result, int jvms) {
         String line() {
             return String.format(
                     Locale.ROOT,
@@ -38,7 +39,9 @@ final class Summary {
         }
     }
 
-    Summary(int total) {
+    /** @param allowsJvms otherwise a class fails if it starts one */
+    Summary(int total, boolean allowsJvms) {
+        this.allowsJvms = allowsJvms;
         this.total = total;
     }
 
@@ -47,9 +50,13 @@ final class Summary {
         running.stream().filter(pids::add).forEach(pid -> newJvms.merge(worker, 1, Integer::sum));
     }
 
-    synchronized void add(Entry entry, ClassResult result, WorkerProcess worker) {
-        rows.add(new Row(entry.kind(), result, newJvms.getOrDefault(worker, 0)));
+    synchronized void add(Entry entry, ClassResult reported, WorkerProcess worker) {
+        int jvms = newJvms.getOrDefault(worker, 0);
         newJvms.remove(worker);
+        ClassResult result = jvms == 0 || allowsJvms
+                ? reported
+                : reported.withFailure("it has started a JVM, and needs the tag process");
+        rows.add(new Row(entry.kind(), result, jvms));
         result.failed().forEach(failure -> System.out.println("FAILED " + failure));
         if (rows.size() % PROGRESS_EVERY == 0) {
             System.out.printf(
@@ -82,8 +89,8 @@ final class Summary {
         return failed.isEmpty() && passed + skipped.size() > 0;
     }
 
-    private void printKind(String kind) {
-        List<Row> own = rows.stream().filter(row -> row.kind().equals(kind)).toList();
+    private void printKind(Entry.Kind kind) {
+        List<Row> own = rows.stream().filter(row -> row.kind() == kind).toList();
         System.out.printf(
                 "%-10s %8d %8d %8.0f %6d%n",
                 kind,

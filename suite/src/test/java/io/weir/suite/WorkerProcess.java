@@ -1,4 +1,4 @@
-package io.weir.node.suite;
+package io.weir.suite;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,15 +14,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link Worker} as the suite sees it. It starts with the first class, and again after a class has ended its JVM. */
 final class WorkerProcess implements AutoCloseable {
+    /** Whether it has the optimizing compiler, which only pays for simulations and in a long run. */
+    final boolean computes;
+
     private final ProcessBuilder command;
     private volatile @Nullable Process process;
 
-    /** @param flags for its JVM, after those of this one */
-    WorkerProcess(List<String> flags, Path reports, List<String> excludedTags) {
+    /** Its JVM also gets the flags of this one. */
+    WorkerProcess(boolean computes, Path reports, List<String> excludedTags) {
+        this.computes = computes;
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        words.addAll(flags);
+        words.addAll(List.of("-Xms1g", "-Xmn500m", "-Xmx2g"));
+        if (computes || Boolean.getBoolean("weir.long")) {
+            words.add("-XX:TieredStopAtLevel=4");
+        }
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), Worker.class.getName(), reports.toString()));
         words.addAll(excludedTags);
         command = new ProcessBuilder(words).redirectErrorStream(true);
@@ -55,9 +62,17 @@ final class WorkerProcess implements AutoCloseable {
         return running == null
                 ? List.of()
                 : running.descendants()
-                        .filter(child -> child.info().command().orElse("").matches(".*/(java|javac|jcmd)"))
+                        .filter(WorkerProcess::isJvm)
                         .map(ProcessHandle::pid)
                         .toList();
+    }
+
+    /** A JVM that starts another program is briefly seen twice, with the same arguments. */
+    static boolean isJvm(ProcessHandle process) {
+        ProcessHandle.Info info = process.info();
+        return info.command().orElse("").matches(".*/(java|javac|jcmd)")
+                && !info.commandLine()
+                        .equals(process.parent().flatMap(parent -> parent.info().commandLine()));
     }
 
     @Override

@@ -1,57 +1,57 @@
-package io.weir.node.suite;
+package io.weir.suite;
 
-import io.weir.node.testkit.TestKind;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Finds the test classes in the folders of the class path. */
 final class TestClasses {
-    /** The tag of the classes that take longest. They start first, so that no JVM is left alone with one at the end. */
-    private static final String SLOW = "slow";
-
     private TestClasses() {}
 
     /** @param name of the class, optionally with {@code #method} */
     record Entry(String name, List<String> tags) {
-        boolean has(TestKind kind) {
-            return tags.contains(kind.tag());
+        /** From the cheapest to the most expensive. Each but the first is a tag, in lower case. */
+        enum Kind {
+            UNIT,
+            WIRE,
+            CLUSTER,
+            PROCESS;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
         }
 
-        /** The name of its most expensive kind, or {@code unit}. */
-        String kind() {
-            return Stream.of(TestKind.values())
-                    .filter(this::has)
-                    .reduce((cheaper, dearer) -> dearer)
-                    .map(TestKind::tag)
-                    .orElse("unit");
+        Kind kind() {
+            return Stream.of(Kind.values())
+                    .filter(kind -> tags.contains(kind.toString()))
+                    .reduce(Kind.UNIT, (cheaper, dearer) -> dearer);
         }
 
         boolean isSlow() {
-            return tags.contains(SLOW);
+            return tags.contains("slow");
+        }
+
+        /** Only a long run judges the times of a cluster under faults. */
+        boolean needsIdleMachine() {
+            return tags.contains("faults") && Boolean.getBoolean("weir.long");
         }
     }
 
-    /** The slow ones come first, and then those that start the most. */
     static List<Entry> all() throws IOException {
         return names().stream()
                 .filter(name -> name.endsWith("Test") || name.endsWith("Spec"))
                 .filter(name -> !Modifier.isAbstract(load(name).getModifiers()))
                 .map(name -> entry(name, ""))
-                .sorted(Comparator.comparing(Entry::isSlow)
-                        .thenComparing(entry -> entry.has(TestKind.PROCESS))
-                        .thenComparing(entry -> entry.has(TestKind.CLUSTER))
-                        .thenComparing(entry -> entry.has(TestKind.WIRE))
-                        .reversed()
-                        .thenComparing(Entry::name))
                 .toList();
     }
 

@@ -1,4 +1,4 @@
-package io.weir.node.suite;
+package io.weir.suite;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

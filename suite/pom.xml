@@ -1,0 +1,13 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.weir</groupId><artifactId>weir</artifactId><version>0.6.0</version></parent>
+  <artifactId>weir-suite</artifactId>
+  <name>Weir test suite</name>
+  <description>Runs the tests of the other modules for ./weir test. It is in no distribution</description>
+  <properties><jar.skipIfEmpty>true</jar.skipIfEmpty></properties>
+  <dependencies>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,57 @@
+package io.weir.suite;
+
+import io.weir.suite.TestClasses.Entry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which test class runs next. Thread-safe. */
+final class Backlog {
+    /** Their JVMs are cold and have the system's clock, so more of them would starve each other. */
+    private static final int MAX_WITH_PROCESSES = 2;
+
+    /** The slow ones come first, so that no JVM is left alone with one at the end. Then come those that start the most. */
+    private static final Comparator<Entry> ORDER = Comparator.comparing(Entry::isSlow)
+            .thenComparing(Entry::kind)
+            .reversed()
+            .thenComparing(Entry::name);
+
+    private final List<Entry> waiting;
+    private final List<Entry> running = new ArrayList<>();
+
+    Backlog(List<Entry> classes) {
+        waiting = new ArrayList<>(classes.stream().sorted(ORDER).toList());
+    }
+
+    /**
+     * Empty if nothing is left that the worker may begin now. Those that are still running take the rest.
+     *
+     * @param computes whether the worker has the optimizing compiler, and prefers the unit tests
+     */
+    synchronized Optional<Entry> take(boolean computes) {
+        List<Entry> possible = waiting.stream().filter(this::mayBegin).toList();
+        Optional<Entry> next = possible.stream()
+                .filter(entry -> (entry.kind() == Entry.Kind.UNIT) == computes)
+                .findFirst()
+                .or(() -> possible.stream().reduce((earlier, shorter) -> shorter));
+        next.ifPresent(waiting::remove);
+        next.ifPresent(running::add);
+        return next;
+    }
+
+    synchronized void finish(Entry entry) {
+        running.remove(entry);
+    }
+
+    private boolean mayBegin(Entry entry) {
+        if (entry.needsIdleMachine()) {
+            return running.isEmpty() && waiting.stream().allMatch(Entry::needsIdleMachine);
+        }
+        return entry.kind() != Entry.Kind.PROCESS
+                || running.stream()
+                                .filter(other -> other.kind() == Entry.Kind.PROCESS)
+                                .count()
+                        < MAX_WITH_PROCESSES;
+    }
+}
