@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ParseResult.Mistake;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,11 +71,11 @@ class AmbiguousRoutesTest {
                     .append(i);
             text.append("\"}}, respond: {}}\n");
         }
-        long start = System.nanoTime();
+        long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
 
         assertThat(ConfigReader.read(text.toString(), "t.yaml").mistakes()).isEmpty();
-        assertThat((System.nanoTime() - start) / 1_000_000)
-                .as("a bound that only something quadratic breaks")
+        assertThat((ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start) / 1_000_000)
+                .as("milliseconds of CPU: a bound that only something quadratic breaks")
                 .isLessThan(10_000);
     }
 }

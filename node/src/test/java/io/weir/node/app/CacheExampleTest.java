@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/cache} does what its README says. */
-@Tag("wire")
+@Tag("process")
 class CacheExampleTest {
     private static final Path FOLDER = Repository.path("examples/cache");
     private static ExampleBackend backend;

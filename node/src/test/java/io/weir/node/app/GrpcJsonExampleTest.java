@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code examples/grpc-json} does what its README says. */
-@Tag("wire")
+@Tag("process")
 class GrpcJsonExampleTest {
     private static final Path FOLDER = Repository.path("examples/grpc-json");
     private static ExampleBackend backend;

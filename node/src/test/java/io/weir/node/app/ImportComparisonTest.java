@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends the same requests to the real nginx or HAProxy and to Weir with the imported configuration. */
-@Tag("wire")
+@Tag("process")
 class ImportComparisonTest {
     private static final List<String> HEADERS =
             List.of("Host", "X-Real-IP", "X-Forwarded-For", "X-Forwarded-Proto", "X-Test");

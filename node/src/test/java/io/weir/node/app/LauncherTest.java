@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher as far as it goes without building: in a distribution, and when something is missing. */
-@Tag("wire")
+@Tag("process")
 class LauncherTest {
     private static final Path ROOT = Repository.path("");
     private static final Path USUAL_JAVA = Path.of(System.getProperty("java.home"));
@@ -45,6 +45,39 @@ class LauncherTest {
         Outcome help = run(distribution(), Map.of(), "--help");
         assertThat(help.status()).isZero();
         assertThat(help.output()).contains("demo", "node", "check FILE", "cert local", "test", "bench", "--version");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "test",
+                "test --all",
+                "test --faults 7",
+                "docs --update",
+                "package",
+                "build",
+                "bench regions",
+                "bench kubernetes"
+            })
+    void helpInstallsNothing(String command) throws Exception {
+        Path checkout = distribution().resolveSibling("");
+        Files.writeString(checkout.resolve("pom.xml"), "  <version>1.2.3</version>\n");
+        Files.copy(
+                ROOT.resolve("bench/usage.txt"),
+                Files.createDirectory(checkout.resolve("bench")).resolve("usage.txt"));
+        for (String program : List.of("apt-get", "micromamba")) {
+            script("bin/" + program, "touch '" + folder + "/installed'");
+        }
+        script("bin/mvn", "exit 1");
+
+        Outcome help = run(
+                checkout.resolve("weir"),
+                Map.of("PATH", folder.resolve("bin") + ":/usr/bin:/bin"),
+                (command + " --help").split(" "));
+
+        assertThat(help.status()).isZero();
+        assertThat(help.output()).contains("usage: weir").doesNotContain("installing", "please install");
+        assertThat(folder.resolve("installed")).doesNotExist();
     }
 
     @Test

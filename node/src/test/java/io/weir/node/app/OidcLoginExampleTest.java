@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/oidc-login} does what its README shows, with the requests spread over three gateways. */
-@Tag("wire")
+@Tag("process")
 class OidcLoginExampleTest {
     private static final Path FOLDER = Repository.path("examples/oidc-login");
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the .deb below a folder, starts it as its unit does with the Java modules of the image, and removes it. */
-@Tag("wire")
+@Tag("process")
 class ProcessPackageTest {
     @TempDir
     private Path folder;

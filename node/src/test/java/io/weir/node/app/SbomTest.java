@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code packaging/Sbom.java}, which completes and checks the bill of materials of each package. */
-@Tag("wire")
+@Tag("process")
 class SbomTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String CLASS_PATH = System.getProperty("java.class.path");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/single-page-app} behaves as its README describes. */
-@Tag("wire")
+@Tag("process")
 class SinglePageAppExampleTest {
     private static final Path FOLDER = Repository.path("examples/single-page-app");
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code examples/version-migration} does what its README says. */
-@Tag("wire")
+@Tag("process")
 class VersionMigrationExampleTest {
     private static final Path FOLDER = Repository.path("examples/version-migration");
     private static final String CHECK = "./weir check ";

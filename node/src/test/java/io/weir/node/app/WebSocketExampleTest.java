@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code examples/websocket} does what its README says. */
-@Tag("wire")
+@Tag("process")
 class WebSocketExampleTest {
     private static final Path FOLDER = Repository.path("examples/websocket");
     private static ExampleBackend backend;

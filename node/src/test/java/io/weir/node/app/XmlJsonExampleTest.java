@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code examples/xml-json} does what its README says. */
-@Tag("wire")
+@Tag("process")
 class XmlJsonExampleTest {
     private static final Path FOLDER = Repository.path("examples/xml-json");
     private static ExampleBackend backend;

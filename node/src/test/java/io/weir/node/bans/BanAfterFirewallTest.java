@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("wire")
+@Tag("process")
 class BanAfterFirewallTest {
     private static final String DOCUMENT =
             """

@@ -257,6 +257,7 @@ class AdminTlsTest {
     }
 
     @Test
+    @Tag("process")
     void curlComesInWithItsCertificate() throws Exception {
         assumeThat(Files.isExecutable(Path.of("/usr/bin/curl"))).isTrue();
         TestCertificate own = client("operator");

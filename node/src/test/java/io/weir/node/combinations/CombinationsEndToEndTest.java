@@ -58,7 +58,18 @@ class CombinationsEndToEndTest {
 
     @Test
     void eachCombinationIsRejectedOrKeepsAllProperties(@TempDir Path folder) throws Exception {
-        List<Combination> all = combinations(Example.all());
+        tryAll(folder, false);
+    }
+
+    /** Its engine is a process, and needs libmodsecurity. */
+    @Test
+    @Tag("process")
+    void soDoesEachWithTheFirewall(@TempDir Path folder) throws Exception {
+        tryAll(folder, true);
+    }
+
+    private void tryAll(Path folder, boolean withFirewall) throws Exception {
+        List<Combination> all = combinations(Example.all(), withFirewall);
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try (Gateway gateway = new Gateway(folder)) {
             Map<String, Object> staff = Map.of("groups", List.of("staff"), "plan", "gold");
@@ -83,11 +94,11 @@ class CombinationsEndToEndTest {
         } finally {
             threads.shutdownNow();
         }
-        report();
+        report(withFirewall);
     }
 
     /** Each example alone, each pair, and triples. */
-    private static List<Combination> combinations(List<Example> examples) {
+    private static List<Combination> combinations(List<Example> examples, boolean withFirewall) {
         List<List<Example>> all = new ArrayList<>();
         examples.forEach(example -> all.add(List.of(example)));
         for (int i = 0; i < examples.size(); i++) {
@@ -103,6 +114,7 @@ class CombinationsEndToEndTest {
                     .mapToObj(examples::get)
                     .toList());
         }
+        all.removeIf(some -> some.stream().anyMatch(Example::isFirewall) != withFirewall);
         return IntStream.range(0, all.size())
                 .mapToObj(number -> new Combination(number, all.get(number)))
                 .toList();
@@ -223,7 +235,7 @@ class CombinationsEndToEndTest {
         }
     }
 
-    private void report() throws IOException {
+    private void report(boolean withFirewall) throws IOException {
         List<String> faults = trials.stream()
                 .flatMap(trial -> trial.faults.stream().map(fault -> trial.combination + ": " + fault))
                 .toList();
@@ -233,19 +245,21 @@ class CombinationsEndToEndTest {
                         .formatted(trials.size(), forwarded, rejected.size(), faults.size(), Seeds.ofCommit())));
         lines.addAll(faults);
         rejected.forEach((combination, reason) -> lines.add("rejected " + combination + ": " + reason));
-        Files.write(Path.of("target", "combinations.txt"), lines);
+        Path file = Files.createDirectories(Path.of("target"))
+                .resolve(withFirewall ? "combinations-waf.txt" : "combinations.txt");
+        Files.write(file, lines);
 
-        assertThat(faults)
-                .as("%s; see node/target/combinations.txt", lines.get(0))
-                .isEmpty();
+        assertThat(faults).as("%s; see node/%s", lines.get(0), file).isEmpty();
         // Otherwise a mistake in an example would make all its combinations pass.
         assertThat(trials.stream().filter(trial -> trial.combination.examples().size() == 1))
                 .as("examples that work alone")
                 .filteredOn(trial -> trial.hasForwarded()
                         == trial.combination.examples().get(0).forwards())
                 .extracting(trial -> trial.combination.toString())
-                .containsExactlyElementsOf(
-                        Example.all().stream().map(Example::name).toList());
+                .containsExactlyElementsOf(Example.all().stream()
+                        .filter(example -> example.isFirewall() == withFirewall)
+                        .map(Example::name)
+                        .toList());
         assertThat(forwarded).as(lines.get(0)).isGreaterThan((trials.size() + rejected.size()) / 2);
     }
 }

@@ -61,6 +61,10 @@ record Example(String name, @Nullable PolicyKind<?> kind, JsonNode fields) {
         }
     }
 
+    boolean isFirewall() {
+        return kind != null && kind.word().equals("waf");
+    }
+
     boolean is(String flag) {
         return fields.path(flag).asBoolean();
     }

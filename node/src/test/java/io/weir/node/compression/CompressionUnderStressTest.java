@@ -161,6 +161,7 @@ final class CompressionUnderStressTest {
         "zstd, --http2-prior-knowledge",
         "gzip, --http2-prior-knowledge",
     })
+    @Tag("process")
     void curlReadsWhatWasCompressed(String coding, String version, @TempDir Path folder) throws Exception {
         String text = "{\"name\":\"weir\"}\n".repeat(30_000) + noise(100_000);
         try (TestBackend backend = TestBackend.answering(

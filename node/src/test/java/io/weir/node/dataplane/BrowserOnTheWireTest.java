@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A page in a real browser, where the machine has Chromium: WebSocket, server-sent events and gRPC-Web at once. */
-@Tag("wire")
+@Tag("process")
 final class BrowserOnTheWireTest {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
 

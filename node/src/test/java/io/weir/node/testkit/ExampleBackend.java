@@ -16,6 +16,7 @@ public final class ExampleBackend implements AutoCloseable {
 
     /** @param arguments of the Java command: options, the source file, what it is told */
     public ExampleBackend(String... arguments) {
+        TestKind.PROCESS.requireTag();
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));

@@ -31,8 +31,7 @@ class HammerTest {
     @Test
     void clientsOfAServerThatEndsAreSeenToFailAndGoOnElsewhere() {
         DemoBackend first = start("b1");
-        try (
-                DemoBackend other = start("b2")) {
+        try (DemoBackend other = start("b2")) {
             int port = first.port();
             Hammer hammer = Hammer.start(4, List.of(port, other.port()), client -> new Hammer.Target(port, "/x", ""));
             try (hammer) {

@@ -22,6 +22,7 @@ public record OpensslClient(int exit, String output) {
 
     /** Whether it is installed here. */
     public static boolean isThere() {
+        TestKind.PROCESS.requireTag();
         try {
             return new ProcessBuilder("openssl", "version").start().waitFor() == 0;
         } catch (IOException e) {

@@ -9,15 +9,15 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * What a test starts, from the cheapest to the most expensive. Its class has the name in lower case as a tag; a unit test has none. The
+ * What a test starts, from the cheapest to the most expensive. Its class or its method has the name in lower case as a tag; a unit test has none. The
  * test kit fails a test that starts more than its tag says, so that {@code ./weir test MODULE} stays quick.
  */
 public enum TestKind {
     /** A gateway or an admin server on real sockets. */
     WIRE,
-    /** Actor systems that form a cluster in the JVM of the test. */
+    /** Actor systems or whole nodes in the JVM of the test. */
     CLUSTER,
-    /** Weir as a process, a browser or an ACME server. */
+    /** Weir as a process, or a program that not every Linux has. Only {@code ./weir test --all} runs such tests. */
     PROCESS;
 
     /** Has the tags of the running test. Unlike a field, it reaches a gateway in another class loader. */
@@ -35,7 +35,7 @@ public enum TestKind {
         }
     }
 
-    public String tag() {
+    private String tag() {
         return name().toLowerCase(Locale.ROOT);
     }
 

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -503,6 +504,7 @@ final class DiskTierTest {
 
     /** A process that does nothing but store is killed at any time; what the next one finds is whole. */
     @Test
+    @Tag("process")
     void afterAKillNothingIsFoundThatWasNotWritten() throws Exception {
         int found = 0;
         for (int round = 0; round < 3; round++) {

@@ -127,6 +127,7 @@ final class ClusterTicketKeysTest {
     }
 
     @Test
+    @Tag("process")
     void aClientResumesOnAnotherNode() throws Exception {
         TestCertificates certificates = new TestCertificates()
                 .put("shop", TestCa.root("Test Root").leaf("shop.test").issue());

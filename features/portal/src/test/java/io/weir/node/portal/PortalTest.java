@@ -430,6 +430,7 @@ class PortalTest {
     }
 
     @Test
+    @Tag("process")
     void describesOnlyWhatThePlanOpensWithCommandsThatWork() throws Exception {
         signUp("kim");
         String key = call("kim", "POST keys", "", 201).path("key").asText();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** In processes of their own: the form is chosen once in a process. */
 @Timeout(60)
-@Tag("wire")
+@Tag("process")
 class LoggingTest {
     @Test
     void textIsOneLineForEachEventWithACompactTrace() throws Exception {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Engines that stall, die or reject their rules. A script in a rule stalls them. */
-@Tag("wire")
+@Tag("process")
 final class EngineFailuresTest {
     private final Path folder;
     private final String rules;

@@ -5,6 +5,7 @@ import io.weir.node.state.RuleMatches;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.TestKind;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.util.List;
@@ -33,6 +34,7 @@ final class WafGateway implements AutoCloseable {
 
     /** @param policies a line for each, with its name and its fields */
     WafGateway(String policies) {
+        TestKind.PROCESS.requireTag();
         firewall = new Firewall(EngineProcess.LIBRARY, live::get);
         gateway = TestGateway.start(ports -> ports.with(Firewall.class, firewall), document(policies));
         gateway.snapshots().onActivate(snapshot -> {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Requests through libmodsecurity and the installed Core Rule Set. */
-@Tag("wire")
+@Tag("process")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class WafOnTheWireTest {
     private static final String INJECTION = "1' or 1=1--";

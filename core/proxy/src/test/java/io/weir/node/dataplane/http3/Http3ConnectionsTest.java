@@ -355,6 +355,7 @@ class Http3ConnectionsTest {
 
     /** ngtcp2 moves to a new address with a new connection id, and sends early data with its second connection. */
     @Test
+    @Tag("process")
     void servesNgtcp2WithMigrationKeyUpdateAndNoEarlyData(@TempDir Path folder) throws Exception {
         try (Http3Gateway h3 = new Http3Gateway(Transport.AUTO, echo())) {
             Files.writeString(folder.resolve("upload"), BODY);
@@ -378,6 +379,7 @@ class Http3ConnectionsTest {
     }
 
     @Test
+    @Tag("process")
     void offersItsVersionToAClientThatStartsWithAnother(@TempDir Path folder) throws Exception {
         try (Http3Gateway h3 = new Http3Gateway(Transport.AUTO, echo())) {
             assertThat(ngtcp2(h3, folder, "--no-quic-dump", "-vv2draft", "--preferred-versions=v2draft,v1"))

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("wire")
+@Tag("process")
 final class EventLoopsTest {
     @Test
     void anErrorThatEndsALoopEndsTheProcess() throws IOException, InterruptedException {

@@ -200,6 +200,7 @@ class HttpsTest {
 
     @ParameterizedTest
     @CsvSource({"-tls1_2", "-tls1_3"})
+    @Tag("process")
     void anOcspResponseIsStapled(String version) {
         assumeTrue(OpensslClient.isThere(), "openssl is not installed");
         assumeTrue(TlsEngine.best() == TlsEngine.BORINGSSL, "the JDK does not staple what it is given");
@@ -222,6 +223,7 @@ class HttpsTest {
 
     @ParameterizedTest
     @EnumSource(TlsEngine.class)
+    @Tag("process")
     void aChallengeIsAnsweredOverItsOwnProtocol(TlsEngine engine) {
         assumeTrue(OpensslClient.isThere(), "openssl is not installed");
         TestCertificates certificates = new TestCertificates()

@@ -92,6 +92,7 @@ class TicketsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-tls1_2", "-tls1_3"})
+    @Tag("process")
     void soDoesOpenssl(String version, @TempDir Path folder) {
         assumeTrue(OpensslClient.isThere(), "openssl is not installed");
         tickets.rotate(SharedTickets.key(true));

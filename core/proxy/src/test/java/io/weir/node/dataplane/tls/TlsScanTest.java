@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a scanner would look at, by {@code openssl s_client}: versions, suites, renegotiation, names, protocols. */
-@Tag("wire")
+@Tag("process")
 class TlsScanTest {
     private static final TestCa CA = TestCa.root("root");
     private static TestBackend backend;
