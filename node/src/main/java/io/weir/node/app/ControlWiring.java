@@ -47,6 +47,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Thresholds;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
@@ -76,11 +77,12 @@ final class ControlWiring {
         this.system = membership.system();
         this.snapshots = snapshots;
         Telemetry telemetry = process.telemetry();
-        OutboundCalls outbound = new OutboundCalls();
+        OutboundCalls outbound = new OutboundCalls(process.scope.clock());
         node = new NodeContext(
                 process.settings,
                 membership,
                 NodeServices.NONE
+                        .with(NodeClock.class, process.scope.clock())
                         .with(Snapshots.class, snapshots)
                         .with(ClusterCalls.class, calls)
                         .with(NodeCalls.class, calls)
@@ -136,7 +138,8 @@ final class ControlWiring {
                 revocations.index().freshness(),
                 revocations.freshness(),
                 refusesAlone,
-                new ClusterResync(config)));
+                new ClusterResync(config),
+                node.clock()));
         node.provide(
                 ExplainService.class,
                 dataPlane.explainer(

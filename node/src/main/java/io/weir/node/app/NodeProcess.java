@@ -1,7 +1,5 @@
 package io.weir.node.app;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.parse.Configuration;
@@ -177,7 +175,8 @@ final class NodeProcess {
                             settings.portOffset(),
                             new NetworkMemory(NetworkBudget.bytes(), loops),
                             NodeCapacity.ofProcess(),
-                            settings.maxLag()),
+                            settings.maxLag(),
+                            scope.clock()),
                     snapshots,
                     new EndpointPickers(cookies, settings.zone()),
                     telemetry(),
@@ -212,7 +211,7 @@ final class NodeProcess {
     private boolean timeOutHeld() {
         long maxNanos =
                 settings.region().isEmpty() ? StalenessGuard.MAX_HELD_NANOS : StalenessGuard.MAX_HELD_IN_REGION_NANOS;
-        held.forEach(guard -> guard.timeOutHeld(System.nanoTime(), maxNanos));
+        held.forEach(guard -> guard.timeOutHeld(System.nanoTime(), maxNanos, scope.clock()));
         return !held.isEmpty();
     }
 
@@ -245,10 +244,9 @@ final class NodeProcess {
     }
 
     /** A plugin that blocks an event loop for good must not keep the process alive. */
-    private static void await(CompletionStage<Void> loops, long seconds) {
-        loops.toCompletableFuture()
-                .copy()
-                .completeOnTimeout(null, seconds, SECONDS)
+    private void await(CompletionStage<Void> loops, long seconds) {
+        scope.clock()
+                .completeOnTimeout(loops.toCompletableFuture().copy(), null, Duration.ofSeconds(seconds))
                 .join();
     }
 }

@@ -1,7 +1,5 @@
 package io.weir.node.app;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.HostPort;
@@ -59,7 +57,6 @@ import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -146,7 +143,8 @@ final class WeirNode implements RejoinLoop.Node {
         AdminListenerSettings listening = adminListening();
         process.telemetry().forgetSources();
         process.dataPlane().ifPresent(running -> lifecycle.watchLoops(running::stall));
-        DurableDataAge durable = DataDirectory.durable(settings.dataDir(), Instant.now());
+        DurableDataAge durable =
+                DataDirectory.durable(settings.dataDir(), process.scope.clock().instant());
         Membership own = Membership.start(settings, durable, Plugins.roles(), Optional.of(process.scope));
         membership = own;
         own.rejoinIf(() -> !stopRequested.get() && (settings.isolated() != IsolationMode.STOP || own.wasReplaced()));
@@ -326,7 +324,8 @@ final class WeirNode implements RejoinLoop.Node {
 
     private void recordContact(Membership own) {
         if (Members.of(own.system()).isCore() && own.view().up() && !own.view().isolated()) {
-            DataDirectory.recordContact(settings.dataDir(), Instant.now());
+            DataDirectory.recordContact(
+                    settings.dataDir(), process.scope.clock().instant());
         }
     }
 
@@ -451,11 +450,13 @@ final class WeirNode implements RejoinLoop.Node {
      * Revocations and registrations should be synchronized before the configuration arrives and listeners are bound. If that fails, the
      * node stays unready and its admin API reports why.
      */
-    private static void awaitRevocations(ControlWiring control, Membership own) {
+    private void awaitRevocations(ControlWiring control, Membership own) {
         CompletableFuture<?> known = CompletableFuture.anyOf(
                 control.node.whenCaughtUp().toCompletableFuture(),
                 own.whenEnded().toCompletableFuture());
-        known.completeOnTimeout(null, REVOCATIONS_BOUND_SECONDS, TimeUnit.SECONDS)
+        process.scope
+                .clock()
+                .completeOnTimeout(known, null, Duration.ofSeconds(REVOCATIONS_BOUND_SECONDS))
                 .join();
         if (!control.revocations.caughtUp() && !own.isEnding()) {
             LOG.warn("waiting for the revocation lists of a majority of the nodes");
@@ -542,7 +543,7 @@ final class WeirNode implements RejoinLoop.Node {
     /** Bounds shutdown time. A removed node rejoins only after it stops, so a hang would keep it out forever. */
     private CompletionStage<Done> enforceShutdownDeadline(Membership own) {
         long seconds = settings.shutdownGrace().toSeconds() + MAX_SHUTDOWN_SECONDS;
-        CompletableFuture.delayedExecutor(seconds, SECONDS).execute(() -> {
+        Runnable cancel = process.scope.clock().onDeadline(Duration.ofSeconds(seconds), () -> {
             if (!stopRequested.get() && !own.whenEnded().toCompletableFuture().isDone()) {
                 LOG.error(
                         "{} was removed from the cluster, and parts of it have not finished after {} s: the process ends, start"
@@ -553,6 +554,7 @@ final class WeirNode implements RejoinLoop.Node {
                 halt(REMOVED_BY_OTHERS);
             }
         });
+        own.whenEnded().thenRun(cancel);
         return CompletableFuture.completedFuture(Done.getInstance());
     }
 
@@ -563,10 +565,9 @@ final class WeirNode implements RejoinLoop.Node {
                 LOG.error("leaving the cluster took too long", late);
                 halt(1);
             }
-            own.whenEnded()
-                    .toCompletableFuture()
-                    .copy()
-                    .orTimeout(LAST_GRACE_SECONDS, SECONDS)
+            process.scope
+                    .clock()
+                    .orTimeout(own.whenEnded().toCompletableFuture().copy(), Duration.ofSeconds(LAST_GRACE_SECONDS))
                     .exceptionally(still -> forceStop(own));
         });
     }

@@ -12,6 +12,7 @@ import io.weir.node.health.HealthService;
 import io.weir.node.log.Removal;
 import io.weir.node.state.NodeCalls;
 import io.weir.protocol.admin.ClusterReport;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,14 +20,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cluster}. */
 public final class ClusterResource implements AdminExtension {
-    private static final long REVISIONS_TIMEOUT_MILLIS = 3000;
+    private static final Duration REVISIONS_TIMEOUT = Duration.ofSeconds(3);
 
     private final AdminServices ports;
     private final HealthService health;
@@ -61,12 +61,10 @@ public final class ClusterResource implements AdminExtension {
                         .allMatch(member -> member.region().isEmpty())
                 ? CompletableFuture.completedFuture(Map.of())
                 : RegionFigures.ofAll(calls);
+        CompletionStage<Map<String, Long>> known = ports.config().revisions().thenApply(Map::copyOf);
         // Members that do not reply in time are listed without a revision.
-        return ports.config()
-                .revisions()
-                .thenApply(Map::copyOf)
-                .toCompletableFuture()
-                .completeOnTimeout(Map.of(), REVISIONS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        return calls.clock()
+                .completeOnTimeout(known, Map.of(), REVISIONS_TIMEOUT)
                 .exceptionally(failure -> Map.of())
                 .thenCompose(revisions -> regional.thenCompose(figures ->
                         cutOff.thenCombine(voters, (names, voting) -> report(revisions, names, voting, figures))));

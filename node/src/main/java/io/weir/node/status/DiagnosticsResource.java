@@ -36,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -128,13 +127,17 @@ public final class DiagnosticsResource implements AdminExtension {
         Map<String, String> errors = new ConcurrentSkipListMap<>();
         Stream.concat(cluster.seeds().stream().map(seed -> seed.host()), cluster.discoveryService().stream())
                 .forEach(name -> errors.put(name, "no reply in time"));
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            errors.replaceAll((name, pending) -> address(name).isPresent() ? "" : "not found");
-                            return errors;
-                        },
-                        blocking)
-                .completeOnTimeout(errors, PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return calls.clock()
+                .completeOnTimeout(
+                        CompletableFuture.supplyAsync(
+                                () -> {
+                                    errors.replaceAll(
+                                            (name, pending) -> address(name).isPresent() ? "" : "not found");
+                                    return errors;
+                                },
+                                blocking),
+                        errors,
+                        PROBE_TIMEOUT);
     }
 
     private static Optional<InetAddress> address(String host) {

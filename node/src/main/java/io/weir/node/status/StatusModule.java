@@ -17,7 +17,6 @@ import io.weir.node.support.CollectorPauses;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.LoadReport;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -53,7 +52,7 @@ public final class StatusModule implements NodeModule {
                 controller::problem,
                 dataDir,
                 () -> ProcessMemory.read(dataPlane.resources().maxBufferBytes()),
-                InstantSource.system(),
+                node.clock(),
                 node.blocking());
         RegionFigures.serve(node.system(), node.calls(), node.get(HealthService.class));
         if (!node.settings().region().isEmpty()) {
@@ -85,7 +84,7 @@ public final class StatusModule implements NodeModule {
                 sources.figures(),
                 admin.get(ClusterRollouts.class)::report,
                 () -> snapshots.formerRoutes,
-                InstantSource.system()));
+                admin.clock()));
         admin.add(sources.diagnostics());
     }
 }

@@ -13,6 +13,7 @@ import io.weir.node.feature.StatusChecks;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.NodeClock;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.ClusterReport;
@@ -23,7 +24,6 @@ import io.weir.protocol.admin.StatusReport.LastMinute;
 import io.weir.protocol.admin.UsageReport;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -51,7 +50,7 @@ public final class StatusResource implements AdminExtension {
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
     private static final Duration PART_TIMEOUT = Duration.ofSeconds(5);
 
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final ClusterUsage usage;
     private final HealthService health;
     private final ClusterResource nodes;
@@ -71,7 +70,7 @@ public final class StatusResource implements AdminExtension {
             Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
             Supplier<CompletionStage<RolloutsReport>> rollouts,
             Supplier<FormerRoutes> former,
-            InstantSource clock) {
+            NodeClock clock) {
         this.rollouts = new Part<>(rollouts);
         checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;
@@ -233,7 +232,7 @@ public final class StatusResource implements AdminExtension {
     }
 
     /** A part of the status that takes work to read. All clients share one reading at a time. */
-    private static final class Part<T> {
+    private final class Part<T> {
         private final Supplier<CompletionStage<T>> read;
         private @Nullable CompletableFuture<Void> reading;
         private long startedNanos;
@@ -246,12 +245,9 @@ public final class StatusResource implements AdminExtension {
         }
 
         synchronized CompletableFuture<Void> refresh(Duration maxAge) {
-            if (reading == null || (reading.isDone() && System.nanoTime() - startedNanos >= maxAge.toNanos())) {
-                startedNanos = System.nanoTime();
-                reading = read.get()
-                        .thenApply(Optional::of)
-                        .toCompletableFuture()
-                        .orTimeout(PART_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            if (reading == null || (reading.isDone() && clock.nanos() - startedNanos >= maxAge.toNanos())) {
+                startedNanos = clock.nanos();
+                reading = clock.orTimeout(read.get().thenApply(Optional::of), PART_TIMEOUT)
                         .exceptionally(failure -> Optional.empty())
                         .thenAccept(value -> latest = value);
             }

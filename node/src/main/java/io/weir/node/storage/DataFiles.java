@@ -3,6 +3,7 @@ package io.weir.node.storage;
 import io.weir.node.audit.ClusterAudit;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.log.LogFiles;
@@ -20,9 +21,9 @@ import io.weir.protocol.admin.VerificationReport.Check;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -82,7 +83,7 @@ public final class DataFiles {
                 new Part("configuration", stores.config::verify),
                 new Part("usage", stores.usage::verify),
                 new Part("errors", check -> {
-                    await(stores.errors.verify(check));
+                    await(system, stores.errors.verify(check));
                     OldAlerts.verify(dataDir.resolve("errors/alerts"), check);
                 }),
                 new Part("audit", stores.audit::verify),
@@ -110,7 +111,7 @@ public final class DataFiles {
     private static void verifyLog(ActorSystem<?> system, Path dataDir, FileCheck check) throws IOException {
         countLog(dataDir, check);
 
-        await(CoreLog.get(system).verify()).ifPresent(check::found);
+        await(system, CoreLog.get(system).verify()).ifPresent(check::found);
         for (TableFiles tables : ClusterStorage.tables(system)) {
             tables.verify();
             tables.allDamage().forEach(check::found);
@@ -130,9 +131,9 @@ public final class DataFiles {
         }
     }
 
-    private static <T> T await(CompletionStage<T> result) {
-        return result.toCompletableFuture()
-                .orTimeout(MAX_WAIT_MINUTES, TimeUnit.MINUTES)
+    private static <T> T await(ActorSystem<?> system, CompletionStage<T> result) {
+        return NodeScope.clock(system)
+                .orTimeout(result, Duration.ofMinutes(MAX_WAIT_MINUTES))
                 .join();
     }
 }

@@ -119,15 +119,18 @@ public final class Verifier {
 
     private void run(Run run, List<Path> keptBefore) {
         try {
-            long startNanos = System.nanoTime();
+            long startNanos = calls.clock().nanos();
             for (Part part : parts) {
                 if (!system.getWhenTerminated().toCompletableFuture().isDone()) {
                     part.verify(node, new FileCheck(quarantine)).ifPresent(run.checks::add);
                 }
             }
-            long endNanos = System.nanoTime() + MIN_COMPARISON_NANOS + DIGEST_FACTOR * (System.nanoTime() - startNanos);
+            long endNanos = calls.clock().nanos()
+                    + MIN_COMPARISON_NANOS
+                    + DIGEST_FACTOR * (calls.clock().nanos() - startNanos);
             run.comparison.ifPresent(comparison -> {
-                while (!comparison.isOver(reachable()) && System.nanoTime() - endNanos < 0) {
+                while (!comparison.isOver(reachable())
+                        && !calls.clock().isMissed(calls.clock().nanos() - endNanos)) {
                     LockSupport.parkNanos(POLL_NANOS);
                 }
                 run.checks.add(comparison.result());

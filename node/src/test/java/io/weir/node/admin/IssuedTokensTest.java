@@ -11,6 +11,7 @@ import io.weir.node.auth.token.OidcAdminRoles;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.testkit.SwitchedRevocations;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.TestKey;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class IssuedTokensTest {
     private static final String AUDIENCE = "weir-admin";
 
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
-    private final OutboundCalls calls = new OutboundCalls();
+    private final OutboundCalls calls = new OutboundCalls(new TestClock());
     private final SwitchedRevocations revocations = new SwitchedRevocations();
     private final TestIssuer issuer = TestIssuer.start();
     private final FakeNode node = new FakeNode();
@@ -71,7 +72,8 @@ class IssuedTokensTest {
                 },
                 Sealer.UNAVAILABLE,
                 workers,
-                AuthFakes.NO_ENDS);
+                AuthFakes.NO_ENDS,
+                new TestClock());
     }
 
     private Map<String, Object> claims(Object roles) {

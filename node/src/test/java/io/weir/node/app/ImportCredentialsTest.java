@@ -17,6 +17,7 @@ import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
@@ -81,7 +82,7 @@ class ImportCredentialsTest {
     private static TestGateway start(String yaml) {
         return TestGateway.start(
                 AuthFakes.asking(
-                        new OutboundCalls(),
+                        new OutboundCalls(new TestClock()),
                         ref -> secret(ref.toString()).getBytes(UTF_8),
                         Revocations.NONE,
                         ForkJoinPool.commonPool()),

@@ -13,6 +13,7 @@ import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -155,7 +156,7 @@ class ImportModelsTest {
             Conversion result = convert(Format.LITELLM, PROXY.formatted(azure.address(), groq.address()), prices);
             try (TestGateway gateway = TestGateway.start(
                             AuthFakes.asking(
-                                    new OutboundCalls(),
+                                    new OutboundCalls(new TestClock()),
                                     ref -> ref.name().getBytes(StandardCharsets.UTF_8),
                                     Revocations.NONE,
                                     Runnable::run),

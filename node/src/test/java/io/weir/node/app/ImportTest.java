@@ -14,6 +14,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -114,7 +115,10 @@ class ImportTest {
                     .name();
             try (TestGateway gateway = TestGateway.start(
                     AuthFakes.asking(
-                            new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), Runnable::run),
+                            new OutboundCalls(new TestClock()),
+                            FakePorts.NO_SECRETS,
+                            new SwitchedRevocations(),
+                            Runnable::run),
                     yaml.replaceFirst("[0-9.]+:80[08]0", "127.0.0.1:0"))) {
                 List<String> expected = source(format, suffix)
                         .lines()
@@ -203,7 +207,7 @@ class ImportTest {
                             .replace("BACKEND", backend.address()));
             try (TestGateway gateway = TestGateway.start(
                             AuthFakes.asking(
-                                    new OutboundCalls(),
+                                    new OutboundCalls(new TestClock()),
                                     FakePorts.NO_SECRETS,
                                     new SwitchedRevocations(),
                                     Runnable::run),

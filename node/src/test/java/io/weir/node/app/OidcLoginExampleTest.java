@@ -8,6 +8,7 @@ import io.weir.node.testkit.ExampleBackend;
 import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBrowser;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class OidcLoginExampleTest {
     private TestGateway gateway(ExampleBackend backend) throws IOException {
         return TestGateway.start(
                 AuthFakes.asking(
-                        new OutboundCalls(),
+                        new OutboundCalls(new TestClock()),
                         ref -> "example-secret".getBytes(StandardCharsets.UTF_8),
                         revocations,
                         ForkJoinPool.commonPool()),

@@ -8,6 +8,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.WireMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +56,7 @@ class BackupWriterTest {
                 schedule("keep: 2, passphrase: 'env:PASS', " + target),
                 "ours",
                 new LocalSecrets(folder, SECRETS),
-                new OutboundCalls()::send,
+                new OutboundCalls(new TestClock())::send,
                 folder);
     }
 
@@ -160,7 +161,7 @@ class BackupWriterTest {
                         schedule("passphrase: 'env:SHORT', folder: /x"),
                         "ours",
                         new LocalSecrets(folder, SECRETS),
-                        new OutboundCalls()::send,
+                        new OutboundCalls(new TestClock())::send,
                         folder))
                 .hasMessage("env:SHORT must have at least 12 characters");
     }

@@ -11,6 +11,7 @@ import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WebSocketBackend;
@@ -34,7 +35,11 @@ final class RewriteBesideOthersTest {
         try (TestIssuer issuer = TestIssuer.start();
                 TestBackend backend = TestBackend.saying("in");
                 TestGateway gateway = TestGateway.start(
-                        AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), workers),
+                        AuthFakes.asking(
+                                new OutboundCalls(new TestClock()),
+                                FakePorts.NO_SECRETS,
+                                new SwitchedRevocations(),
+                                workers),
                         Documents.to(backend)
                                 .route("policies: [in, heads]")
                                 .more(

@@ -41,6 +41,7 @@ import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.Repository;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Caches;
@@ -93,7 +94,7 @@ class MetricsDocumentTest {
                             system,
                             snapshots,
                             LocalSecrets.NO_CLUSTER,
-                            new OutboundCalls()::send,
+                            new OutboundCalls(new TestClock())::send,
                             folder,
                             InstantSource.system())
                     .registerMetrics(metrics);
@@ -109,13 +110,14 @@ class MetricsDocumentTest {
             new KubernetesWiring(system, settings, snapshots, Sealer.UNAVAILABLE).registerMetrics(metrics);
             ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);
             CertificateWiring.start(settings, Sealer.UNAVAILABLE, LocalSecrets.NO_CLUSTER, system)
-                    .open(system, snapshots, new OutboundCalls(), metrics);
+                    .open(system, snapshots, new OutboundCalls(new TestClock()), metrics);
             new IdentityProviders(
-                            new OutboundCalls(),
+                            new OutboundCalls(new TestClock()),
                             ref -> new byte[0],
                             Sealer.UNAVAILABLE,
                             Runnable::run,
-                            AuthFakes.NO_ENDS)
+                            AuthFakes.NO_ENDS,
+                            new TestClock())
                     .registerMetrics(metrics);
 
             assertThat(all(TYPE, telemetry.metricsText(false))).isEqualTo(all(ROW, document));

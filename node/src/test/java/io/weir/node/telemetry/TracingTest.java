@@ -16,6 +16,7 @@ import io.weir.node.state.TrafficRecorder;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -379,7 +380,8 @@ class TracingTest {
         TestGateway gateway = TestGateway.reporting(
                 telemetry,
                 FakePorts.NO_LIMITS,
-                AuthFakes.asking(new OutboundCalls(), ref -> new byte[0], Revocations.NONE, Runnable::run),
+                AuthFakes.asking(
+                        new OutboundCalls(new TestClock()), ref -> new byte[0], Revocations.NONE, Runnable::run),
                 """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
@@ -419,7 +421,8 @@ class TracingTest {
         TestGateway gateway = TestGateway.reporting(
                 telemetry,
                 FakePorts.NO_LIMITS,
-                AuthFakes.asking(new OutboundCalls(), ref -> new byte[0], Revocations.NONE, Runnable::run),
+                AuthFakes.asking(
+                        new OutboundCalls(new TestClock()), ref -> new byte[0], Revocations.NONE, Runnable::run),
                 """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]

@@ -6,6 +6,7 @@ import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
 import io.weir.protocol.http.HeaderName;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -50,6 +51,11 @@ public interface PolicyModule extends PolicyKind.Provider {
         GatewayConfig configuration();
 
         ConfigFiles files();
+
+        /** The node's wall clock. Use it in place of the system's, so that tests can set the date. */
+        default InstantSource clock() {
+            return InstantSource.system();
+        }
 
         /** A new queue for work that takes too long for an event loop. */
         BoundedWork workers(int maxWaiting);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.NodeClock;
 import io.weir.protocol.cluster.CallMessage;
 import io.weir.protocol.cluster.CallMessage.Part;
 import java.io.ByteArrayOutputStream;
@@ -23,14 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
 import org.slf4j.Logger;
@@ -112,6 +111,11 @@ public final class ClusterCalls implements NodeCalls {
     }
 
     @Override
+    public NodeClock clock() {
+        return NodeScope.clock(system);
+    }
+
+    @Override
     public String self() {
         return Members.name(Members.of(system).self());
     }
@@ -172,10 +176,11 @@ public final class ClusterCalls implements NodeCalls {
     @Override
     public <Q, R> CompletionStage<R> call(String node, Topic<Q, R> topic, Q request, Duration nearby) {
         Duration timeout = withTrips(nearby);
-        return CompletableFuture.completedFuture(request)
-                .thenCompose(body -> send(node, topic.name(), encode(body, PART_BYTES), timeout))
-                .thenApplyAsync(reply -> decode(reply, topic.reply()), system.executionContext())
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return clock().orTimeout(
+                        CompletableFuture.completedFuture(request)
+                                .thenCompose(body -> send(node, topic.name(), encode(body, PART_BYTES), timeout))
+                                .thenApplyAsync(reply -> decode(reply, topic.reply()), system.executionContext()),
+                        timeout);
     }
 
     private CompletionStage<byte[]> send(String node, String topic, byte[] body, Duration timeout) {
@@ -195,7 +200,7 @@ public final class ClusterCalls implements NodeCalls {
     public <M, R> CompletionStage<R> ask(
             String node, String actorName, Function<ActorRef<R>, M> request, Duration timeout) {
         return this.<M>actor(node, actorName)
-                .map(peer -> AskPattern.<M, R>ask(peer, request::apply, withTrips(timeout), system.scheduler()))
+                .map(peer -> SystemActors.<M, R>ask(system, peer, request, withTrips(timeout)))
                 .orElseGet(() -> failed(node + " cannot be called"));
     }
 
@@ -217,20 +222,16 @@ public final class ClusterCalls implements NodeCalls {
             Function<ActorRef<Part>, CallMessage> request,
             ByteArrayOutputStream reply,
             Duration timeout) {
-        return AskPattern.<CallMessage, Part>ask(peer, request::apply, timeout, system.scheduler())
-                .thenCompose(part -> {
-                    if (part.length() < 0) {
-                        return failed("the call failed on " + peer.path().address());
-                    }
-                    reply.writeBytes(part.bytes());
-                    return reply.size() >= part.length()
-                            ? CompletableFuture.completedFuture(reply.toByteArray())
-                            : receive(
-                                    peer,
-                                    replyTo -> new CallMessage.Next(part.reply(), reply.size(), replyTo),
-                                    reply,
-                                    timeout);
-                });
+        return SystemActors.ask(system, peer, request, timeout).thenCompose(part -> {
+            if (part.length() < 0) {
+                return failed("the call failed on " + peer.path().address());
+            }
+            reply.writeBytes(part.bytes());
+            return reply.size() >= part.length()
+                    ? CompletableFuture.completedFuture(reply.toByteArray())
+                    : receive(
+                            peer, replyTo -> new CallMessage.Next(part.reply(), reply.size(), replyTo), reply, timeout);
+        });
     }
 
     private static <T> CompletionStage<T> failed(String why) {

@@ -16,6 +16,7 @@ import io.weir.node.log.Table;
 import io.weir.node.log.TableFiles;
 import io.weir.node.log.Tables;
 import io.weir.node.support.Mailbox;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.ReplicationResult;
 import java.io.IOException;
@@ -239,9 +240,7 @@ public final class ClusterLog implements Extension {
     private CompletableFuture<Optional<LogClient.Written>> whenWritable(Command command, Duration timeout) {
         return writable.isDone()
                 ? client.claim(command, timeout)
-                : writable.copy()
-                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenCompose(open -> client.claim(command, timeout));
+                : clock().orTimeout(writable.copy(), timeout).thenCompose(open -> client.claim(command, timeout));
     }
 
     /** As {@link #write}, for a command with rows. */
@@ -419,6 +418,11 @@ public final class ClusterLog implements Extension {
     /** Whether this node has all that was acknowledged before it last started, was paused or was isolated. */
     public boolean caughtUp() {
         return covered == absences.get();
+    }
+
+    /** This node's clock, which also watches the timeouts of the log. */
+    public NodeClock clock() {
+        return scope.clock();
     }
 
     public RoundTrips roundTrips() {
@@ -635,7 +639,12 @@ public final class ClusterLog implements Extension {
 
         @Override
         public long millis() {
-            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+            return TimeUnit.NANOSECONDS.toMillis(clock().nanos());
+        }
+
+        @Override
+        public boolean isMissed(long overdueMillis) {
+            return clock().isMissed(TimeUnit.MILLISECONDS.toNanos(overdueMillis));
         }
     }
 }

@@ -136,7 +136,9 @@ public final class CoreLog implements Extension {
     }
 
     private CompletionStage<Done> leave() {
-        return server.thenComposeAsync(LogServer::leave, loop::execute).handle((left, failure) -> Done.getInstance());
+        return NodeScope.of(system)
+                .whileStopping(server.thenComposeAsync(LogServer::leave, loop::execute)
+                        .handle((left, failure) -> Done.getInstance()));
     }
 
     /** Returns when the disk is no longer used. Call after the actor system has ended. Reads of tables fail from then on. */
@@ -175,7 +177,7 @@ public final class CoreLog implements Extension {
                     own.tables().filter(applied -> applied.index() >= index).flatMap(any -> own.fix());
             if (state.isPresent()) {
                 result.complete(state.get());
-            } else if (loop.millis() < endMillis) {
+            } else if (!loop.isMissed(loop.millis() - endMillis)) {
                 loop.schedule(() -> fixAt(own, index, endMillis, result), FIX_AGAIN_MILLIS);
             } else {
                 result.completeExceptionally(new NotReplicatedException(
@@ -437,6 +439,11 @@ public final class CoreLog implements Extension {
         @Override
         public long millis() {
             return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        }
+
+        @Override
+        public boolean isMissed(long overdueMillis) {
+            return NodeScope.clock(system).isMissed(TimeUnit.MILLISECONDS.toNanos(overdueMillis));
         }
     }
 }

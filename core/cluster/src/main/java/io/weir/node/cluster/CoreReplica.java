@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.support.NodeClock;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
@@ -7,10 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
@@ -24,6 +26,26 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
     @Override
     public <D extends ReplicatedData> CompletionStage<Outcome> write(
             Key<D> key, D initial, Quorum quorum, Duration timeout, UnaryOperator<D> change) {
+        return untilMissed(
+                writeOnce(key, initial, quorum, timeout, change),
+                () -> writeOnce(key, initial, quorum, timeout, UnaryOperator.identity()),
+                outcome -> outcome == Outcome.TIMED_OUT,
+                NodeScope.clock(system).nanos() + timeout.toNanos());
+    }
+
+    /** The replicator watches its timeouts itself. A call goes on if the node's clock does not count its deadline as missed yet. */
+    private <T> CompletionStage<T> untilMissed(
+            CompletionStage<T> call, Supplier<CompletionStage<T>> again, Predicate<T> timedOut, long dueNanos) {
+        NodeClock clock = NodeScope.clock(system);
+        return call.thenCompose(result -> timedOut.test(result)
+                        && !clock.isMissed(Math.max(0, clock.nanos() - dueNanos))
+                        && !Members.of(system).isIsolated()
+                ? untilMissed(again.get(), again, timedOut, dueNanos)
+                : CompletableFuture.completedFuture(result));
+    }
+
+    private <D extends ReplicatedData> CompletionStage<Outcome> writeOnce(
+            Key<D> key, D initial, Quorum quorum, Duration timeout, UnaryOperator<D> change) {
         if (lacksMajority(quorum)) {
             return CompletableFuture.completedFuture(Outcome.FAILED);
         }
@@ -33,11 +55,11 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
                     case MAJORITY -> new Replicator.WriteMajority(timeout);
                     case ALL -> new Replicator.WriteAll(timeout);
                 };
-        CompletionStage<Replicator.UpdateResponse<D>> response = AskPattern.ask(
+        CompletionStage<Replicator.UpdateResponse<D>> response = SystemActors.ask(
+                system,
                 replicator(),
                 replyTo -> new Replicator.Update<>(key, initial, consistency, replyTo, change),
-                ASK_TIMEOUT,
-                system.scheduler());
+                ASK_TIMEOUT);
         return response.thenApply(it -> it instanceof Replicator.UpdateSuccess<D>
                 ? Outcome.CONFIRMED
                 : it instanceof Replicator.UpdateTimeout<D> ? Outcome.TIMED_OUT : Outcome.FAILED);
@@ -45,6 +67,14 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
 
     @Override
     public <D extends ReplicatedData> CompletionStage<Found<D>> read(Key<D> key, Quorum quorum, Duration timeout) {
+        return untilMissed(
+                readOnce(key, quorum, timeout),
+                () -> readOnce(key, quorum, timeout),
+                found -> found.outcome() == Outcome.TIMED_OUT,
+                NodeScope.clock(system).nanos() + timeout.toNanos());
+    }
+
+    private <D extends ReplicatedData> CompletionStage<Found<D>> readOnce(Key<D> key, Quorum quorum, Duration timeout) {
         if (lacksMajority(quorum)) {
             return CompletableFuture.completedFuture(new Found<>(Outcome.TIMED_OUT, Optional.empty()));
         }
@@ -54,11 +84,8 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
                     case MAJORITY -> new Replicator.ReadMajority(timeout);
                     case ALL -> new Replicator.ReadAll(timeout);
                 };
-        CompletionStage<Replicator.GetResponse<D>> response = AskPattern.ask(
-                replicator(),
-                replyTo -> new Replicator.Get<>(key, consistency, replyTo),
-                ASK_TIMEOUT,
-                system.scheduler());
+        CompletionStage<Replicator.GetResponse<D>> response = SystemActors.ask(
+                system, replicator(), replyTo -> new Replicator.Get<>(key, consistency, replyTo), ASK_TIMEOUT);
         return response.thenApply(it -> it instanceof Replicator.GetSuccess<D> found
                 ? new Found<>(Outcome.CONFIRMED, Optional.of(found.get(key)))
                 : new Found<>(

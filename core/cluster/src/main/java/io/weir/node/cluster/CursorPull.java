@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -155,9 +154,7 @@ public final class CursorPull<C> {
     }
 
     private CompletionStage<Boolean> bounded(CompletionStage<?> work) {
-        return work.thenApply(any -> true)
-                .toCompletableFuture()
-                .orTimeout(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
+        return calls.clock().orTimeout(work.thenApply(any -> true), settings.timeout());
     }
 
     private boolean tick() {

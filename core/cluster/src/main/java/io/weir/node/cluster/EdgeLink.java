@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -23,13 +22,11 @@ import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,7 +85,8 @@ public final class EdgeLink {
                         return CompletableFuture.completedFuture(Done.getInstance());
                     }
                     link.actor.tell(link::leave);
-                    return link.left.completeOnTimeout(Done.getInstance(), 2, TimeUnit.SECONDS);
+                    return NodeScope.clock(system)
+                            .completeOnTimeout(link.left, Done.getInstance(), Duration.ofSeconds(2));
                 });
     }
 
@@ -158,9 +156,10 @@ public final class EdgeLink {
 
     /** Checks first that the node can read an {@link EdgeMessage}. Any thread. */
     private void ask(Address node) {
-        Patterns.ask(
+        SystemActors.identify(
+                        system,
                         Adapter.toClassic(system).actorSelection(SystemActors.path(node, EdgeRoster.WIRE)),
-                        new Identify(WIRE),
+                        WIRE,
                         IDENTIFY_TIMEOUT)
                 .thenAccept(reply -> {
                     if (reply instanceof ActorIdentity identity
@@ -176,6 +175,11 @@ public final class EdgeLink {
     }
 
     private final class Effects implements LinkState.Effects {
+        @Override
+        public boolean isMissed(long overdueNanos) {
+            return NodeScope.clock(system).isMissed(overdueNanos);
+        }
+
         @Override
         public void send(String core, EdgeMessage message) {
             SystemActors.on(system, AddressFromURIString.parse(core), EdgeRoster.WIRE)

@@ -25,7 +25,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
@@ -141,8 +140,7 @@ public final class EdgeReplica implements Replica, Extension {
 
     private static CompletionStage<Result> ask(
             ActorSystem<?> system, Address node, Function<ActorRef<Result>, ReplicaMessage> request, Duration timeout) {
-        return AskPattern.<ReplicaMessage, Result>ask(
-                        SystemActors.on(system, node, ReplicaServer.WIRE), request::apply, timeout, system.scheduler())
+        return SystemActors.ask(system, SystemActors.on(system, node, ReplicaServer.WIRE), request, timeout)
                 .exceptionally(failure -> FAILED);
     }
 

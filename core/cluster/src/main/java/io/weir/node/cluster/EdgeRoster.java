@@ -242,6 +242,11 @@ public final class EdgeRoster implements Extension {
 
     private final class Effects implements RosterState.Effects {
         @Override
+        public boolean isMissed(long overdueNanos) {
+            return NodeScope.clock(system).isMissed(overdueNanos);
+        }
+
+        @Override
         public void send(String edge, EdgeMessage message) {
             SystemActors.on(system, AddressFromURIString.parse(edge), EdgeLink.WIRE)
                     .tell(message);

@@ -1,6 +1,7 @@
 package io.weir.node.cluster;
 
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,11 @@ public final class LastingCalls implements NodeCalls {
     @Override
     public <Q, R> void serve(Topic<Q, R> topic, Function<Q, CompletionStage<R>> handler) {
         register(present -> present.serve(topic, handler));
+    }
+
+    @Override
+    public NodeClock clock() {
+        return calls.clock();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.weir.node.cluster;
 import io.weir.node.support.Mailbox;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.NodeEnvironment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,13 @@ import org.jspecify.annotations.Nullable;
  * docs/dev/membership.md}. Thread-safe.
  */
 public final class NodeScope extends Setup implements Extension, AutoCloseable {
+    /** The phases of the shutdown in which features hand over their state. */
+    public static final List<String> STOP_PHASES =
+            List.of(CoordinatedShutdown.PhaseServiceUnbind(), CoordinatedShutdown.PhaseBeforeClusterShutdown());
+
+    /** As {@code default-phase-timeout}. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
     private static final ExtensionId<NodeScope> ID = new ExtensionId<>() {
         @Override
         public NodeScope createExtension(ActorSystem<?> system) {
@@ -130,7 +138,14 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeClusterShutdown(),
                         name,
-                        () -> isObsolete(system) ? CompletableFuture.completedFuture(Done.getInstance()) : task.get()));
+                        () -> isObsolete(system)
+                                ? CompletableFuture.completedFuture(Done.getInstance())
+                                : whileStopping(task.get())));
+    }
+
+    /** Limits a task of one of the {@link #STOP_PHASES}. */
+    public CompletionStage<Done> whileStopping(CompletionStage<Done> task) {
+        return clock().within(STOP_TIMEOUT, ofPhase -> task);
     }
 
     /** Whether the node has had an earlier actor system. */

@@ -1,11 +1,14 @@
 package io.weir.node.cluster;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -13,7 +16,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.Patterns;
 
 /** Addresses of system actors, which each node starts under the same name. */
 public final class SystemActors {
@@ -27,6 +32,19 @@ public final class SystemActors {
     /** Runs a task in an actor of {@link #tasks}, once the delay has passed. */
     public static Cancellable later(ActorSystem<?> system, ActorRef<Runnable> actor, Duration delay, Runnable task) {
         return system.scheduler().scheduleOnce(delay, () -> actor.tell(task), system.executionContext());
+    }
+
+    /** Sends a request, and fails with a {@link java.util.concurrent.TimeoutException} if the reply misses its deadline. */
+    public static <M, R> CompletionStage<R> ask(
+            ActorSystem<?> system, ActorRef<M> actor, Function<ActorRef<R>, M> request, Duration timeout) {
+        return NodeScope.clock(system)
+                .within(timeout, watched -> AskPattern.<M, R>ask(actor, request::apply, watched, system.scheduler()));
+    }
+
+    /** Asks whether an actor exists. The reply is an {@link org.apache.pekko.actor.ActorIdentity} with this id. */
+    public static CompletionStage<Object> identify(
+            ActorSystem<?> system, ActorSelection actor, String id, Duration timeout) {
+        return NodeScope.clock(system).within(timeout, watched -> Patterns.ask(actor, new Identify(id), watched));
     }
 
     public static String path(Address node, String name) {

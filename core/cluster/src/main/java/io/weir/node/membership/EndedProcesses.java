@@ -1,18 +1,23 @@
 package io.weir.node.membership;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.typesafe.config.Config;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.cluster.decide.Silence;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.internals.pekko.ReachabilityReports;
+import io.weir.node.support.NodeClock;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
@@ -187,20 +192,33 @@ final class EndedProcesses {
         /** As {@code unreachable-nodes-reaper-interval}, at which Pekko asks. */
         private static final Duration CHECKS = Duration.ofMillis(500);
 
+        /** Pekko passes a detector nothing of its actor system but the stream of events. */
+        private static final Cache<EventStream, NodeClock> CLOCKS =
+                Caffeine.newBuilder().weakKeys().build();
+
+        private final NodeClock clock;
         private final FailureDetector heartbeats;
         private final Silence silence = new Silence(CHECKS, System.nanoTime());
         private final Duration bound;
         private volatile boolean ended;
         private volatile long endedNanos;
+        private boolean overdue;
+        private long overdueSinceNanos;
 
         /** Pekko calls it. */
         public Detector(Config settings, EventStream events) {
+            clock = Objects.requireNonNullElse(CLOCKS.getIfPresent(events), NodeClock.SYSTEM);
             heartbeats = settings.getBoolean("weir.fixed-deadline")
                     ? new DeadlineFailureDetector(settings, events)
                     : new PhiAccrualFailureDetector(settings, events);
             bound = settings.getDuration("heartbeat-interval")
                     .plus(settings.getDuration("acceptable-heartbeat-pause"))
                     .plus(CHECKS);
+        }
+
+        /** Call before the node joins. */
+        static void useClockOf(ActorSystem<?> system) {
+            CLOCKS.put(system.classicSystem().eventStream(), NodeScope.clock(system));
         }
 
         void end() {
@@ -211,7 +229,15 @@ final class EndedProcesses {
         @Override
         public synchronized boolean isAvailable() {
             boolean excused = silence.isExcused(bound, System.nanoTime());
-            return !ended && (excused || heartbeats.isAvailable());
+            return !ended && (excused || heartbeats.isAvailable() || !isMissed());
+        }
+
+        /** Counts from the first check that has found the heartbeats overdue. */
+        private boolean isMissed() {
+            long now = System.nanoTime();
+            overdueSinceNanos = overdue ? overdueSinceNanos : now;
+            overdue = true;
+            return clock.isMissed(now - overdueSinceNanos);
         }
 
         @Override
@@ -223,6 +249,7 @@ final class EndedProcesses {
         @Override
         public synchronized void heartbeat() {
             silence.heard(System.nanoTime());
+            overdue = false;
             if (ended && System.nanoTime() - endedNanos > SETTLE.toNanos()) {
                 ended = false;
             }

@@ -22,6 +22,7 @@ import io.weir.node.internals.pekko.PekkoInternals;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.FileCheck;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,11 +38,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -125,8 +126,11 @@ public final class Membership {
                 .orElse(ConfigFactory.empty())
                 .withFallback(plain);
         Downing downing = new Downing(pekko);
-        ActorSystem<Void> system =
-                create(downing.config().withFallback(withOwn(settings, durable, pluginRoles, pekko)), scope);
+        Config stopping = stopTimeouts(pekko, scope.map(NodeScope::clock).orElse(NodeClock.SYSTEM));
+        ActorSystem<Void> system = create(
+                downing.config().withFallback(withOwn(settings, durable, pluginRoles, pekko.withFallback(stopping))),
+                scope);
+        EndedProcesses.Detector.useClockOf(system);
 
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
             LOG.warn(
@@ -174,6 +178,14 @@ public final class Membership {
         } catch (RemoteTransportException e) {
             throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
         }
+    }
+
+    /** Pekko watches the timeouts of phases itself. See {@link NodeScope#whileStopping}. */
+    private static Config stopTimeouts(Config pekko, NodeClock clock) {
+        Duration timeout = clock.timeout(pekko.getDuration("pekko.coordinated-shutdown.default-phase-timeout"));
+        return ConfigFactory.parseMap(NodeScope.STOP_PHASES.stream()
+                .collect(Collectors.toMap(
+                        phase -> "pekko.coordinated-shutdown.phases." + phase + ".timeout", phase -> timeout)));
     }
 
     private static Config withOwn(NodeSettings settings, DurableDataAge durable, List<String> ofPlugins, Config pekko) {
@@ -402,7 +414,8 @@ public final class Membership {
     /** Registers a task that runs when the last request has ended, while the node is still a member, unless it joins again. It has 5 s. */
     public void afterDraining(String name, Supplier<CompletionStage<Done>> task) {
         CoordinatedShutdown.get(system.classicSystem())
-                .addTask(CoordinatedShutdown.PhaseServiceUnbind(), name, unlessRejoining(task));
+                .addTask(CoordinatedShutdown.PhaseServiceUnbind(), name, unlessRejoining(() -> NodeScope.of(system)
+                        .whileStopping(task.get())));
     }
 
     private Supplier<CompletionStage<Done>> unlessRejoining(Supplier<CompletionStage<Done>> task) {
@@ -416,15 +429,11 @@ public final class Membership {
     public CompletionStage<Done> leave() {
         announceStop();
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
-        long boundMillis = shutdown.timeout(DRAIN).toMillis() + LEAVE_TIMEOUT.toMillis();
-        CompletableFuture<Void> relieved = joining.keeper
-                .handOver()
-                .toCompletableFuture()
-                .completeOnTimeout(null, HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        Duration bound = LEAVE_TIMEOUT.plusMillis(shutdown.timeout(DRAIN).toMillis());
+        CompletableFuture<Void> relieved =
+                NodeScope.clock(system).completeOnTimeout(joining.keeper.handOver(), null, HAND_OVER_TIMEOUT);
         return CompletableFuture.anyOf(relieved, whenEnded().toCompletableFuture())
-                .thenCompose(any -> shutdown.runAll(Leaving.INSTANCE)
-                        .toCompletableFuture()
-                        .orTimeout(boundMillis, TimeUnit.MILLISECONDS));
+                .thenCompose(any -> NodeScope.clock(system).orTimeout(shutdown.runAll(Leaving.INSTANCE), bound));
     }
 
     /** Tells the other voters that this node is about to {@link #leave}. */

@@ -1,6 +1,7 @@
 package io.weir.node.membership;
 
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ public final class PauseDetector {
     private static final long COMPARE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final StalenessGuard configuration;
+    private final NodeClock clock;
     private final StalenessGuard credentials;
     private final StalenessGuard operators;
     private final boolean rejectsWhenIsolated;
@@ -74,7 +76,9 @@ public final class PauseDetector {
             StalenessGuard credentials,
             StalenessGuard operators,
             boolean refusesAlone,
-            Resync cluster) {
+            Resync cluster,
+            NodeClock clock) {
+        this.clock = clock;
         this.configuration = configuration;
         this.credentials = credentials;
         this.operators = operators;
@@ -115,7 +119,11 @@ public final class PauseDetector {
             logReturn(alone, nowNanos);
         }
         // The core nodes may be busy with a failure of their own, which must not stop a node that has missed nothing.
-        boolean presumed = reconnected && nowNanos - wokeNanos > COMPARE_NANOS && !cluster.isBehind();
+        boolean presumed = reconnected
+                && !entriesSynced
+                && nowNanos - wokeNanos > COMPARE_NANOS
+                && clock.isMissed(nowNanos - wokeNanos - COMPARE_NANOS)
+                && !cluster.isBehind();
         apply(configuration, configurationSynced || presumed, nowNanos);
         apply(operators, entriesSynced || presumed, nowNanos);
         wasCutOff = alone && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
@@ -159,12 +167,12 @@ public final class PauseDetector {
         entriesSynced = entriesSynced || alone || configurationSynced && cluster.areEntriesSynced();
     }
 
-    private static void apply(StalenessGuard freshness, boolean known, long nowNanos) {
+    private void apply(StalenessGuard freshness, boolean known, long nowNanos) {
         if (known) {
             freshness.extend(nowNanos + AWAY_NANOS);
         } else {
             freshness.expire(nowNanos);
-            freshness.timeOut(nowNanos - MAX_HOLD_NANOS);
+            freshness.timeOut(nowNanos - MAX_HOLD_NANOS, clock);
         }
     }
 }

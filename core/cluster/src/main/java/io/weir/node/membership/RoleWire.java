@@ -16,10 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSelection;
-import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +101,7 @@ final class RoleWire {
     }
 
     private CompletionStage<Boolean> has(String node, String actor) {
-        return Patterns.ask(select(node, actor), new Identify(actor), IDENTIFY_TIMEOUT)
+        return SystemActors.identify(system, select(node, actor), actor, IDENTIFY_TIMEOUT)
                 .thenApply(reply -> ((ActorIdentity) reply).getActorRef().isPresent());
     }
 

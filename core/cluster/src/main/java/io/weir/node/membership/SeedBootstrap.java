@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -34,7 +33,6 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
-import org.apache.pekko.pattern.Patterns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -241,7 +239,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                 .actorSelection(SystemActors.path(Membership.addressOf(seed), NAME));
         getContext()
                 .pipeToSelf(
-                        Patterns.ask(there, new Identify(seed.toString()), REPLY_BOUND),
+                        SystemActors.identify(getContext().getSystem(), there, seed.toString(), REPLY_BOUND),
                         (reply, failure) -> reply instanceof ActorIdentity identity
                                 ? new Command.Identified(
                                         seed,

@@ -45,7 +45,7 @@ final class ClusterSums {
     private final NodeScope scope;
     private final ClusterLog log;
     private final InstantSource clock;
-    private final SumLedger ledger = new SumLedger();
+    private final SumLedger ledger;
     private final LedgerDriver driver;
     private final HeldCredit held;
     private boolean followsRecalls;
@@ -54,6 +54,7 @@ final class ClusterSums {
     ClusterSums(ActorSystem<?> system, InstantSource clock) {
         scope = NodeScope.of(system);
         this.clock = clock;
+        ledger = new SumLedger(scope.clock()::isMissed);
         log = ClusterLog.get(system);
         held = HeldCredit.of(system);
         driver = new LedgerDriver(scope, "weir-sums", "policy-sums", new Steps());

@@ -2,12 +2,12 @@ package io.weir.node.policystate;
 
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.support.Mailbox;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 
@@ -20,6 +20,7 @@ public final class LedgerDriver implements Executor {
     private static final long STOP_SECONDS = 3;
 
     private final Ledger ledger;
+    private final NodeClock clock;
     private final Mailbox mailbox;
     private final OnDemandTask ticks;
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -47,6 +48,7 @@ public final class LedgerDriver implements Executor {
     /** @param timer its name in {@code weir doctor} */
     public LedgerDriver(NodeScope scope, String thread, String timer, Ledger ledger) {
         this.ledger = ledger;
+        clock = scope.clock();
         mailbox = scope.mailbox(thread);
         ticks = new OnDemandTask(timer, TICK, mailbox.scheduler(), () -> {
             ledger.tick();
@@ -97,6 +99,6 @@ public final class LedgerDriver implements Executor {
             ledger.stop();
             advance();
         });
-        return stopped.completeOnTimeout(Done.getInstance(), STOP_SECONDS, TimeUnit.SECONDS);
+        return clock.completeOnTimeout(stopped, Done.getInstance(), Duration.ofSeconds(STOP_SECONDS));
     }
 }

@@ -3,6 +3,7 @@ package io.weir.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,34 +24,40 @@ final class PauseDetectorTest {
     private PauseDetector watch = watch(false);
 
     private PauseDetector watch(boolean refusesAlone) {
-        return new PauseDetector(configuration, credentials, operators, refusesAlone, new PauseDetector.Resync() {
-            @Override
-            public void wasAway() {
-                absences++;
-                configurationKnown = false;
-                entriesKnown = false;
-            }
+        return new PauseDetector(
+                configuration,
+                credentials,
+                operators,
+                refusesAlone,
+                new PauseDetector.Resync() {
+                    @Override
+                    public void wasAway() {
+                        absences++;
+                        configurationKnown = false;
+                        entriesKnown = false;
+                    }
 
-            @Override
-            public boolean isConfigurationSynced() {
-                return configurationKnown;
-            }
+                    @Override
+                    public boolean isConfigurationSynced() {
+                        return configurationKnown;
+                    }
 
-            @Override
-            public boolean areEntriesSynced() {
-                return entriesKnown;
-            }
+                    @Override
+                    public boolean areEntriesSynced() {
+                        return entriesKnown;
+                    }
 
-            @Override
-            public boolean isBehind() {
-                return behind;
-            }
+                    @Override
+                    public boolean isBehind() {
+                        return behind;
+                    }
 
-            @Override
-            public boolean isIsolated() {
-                return isolated;
-            }
-        });
+                    @Override
+                    public boolean isIsolated() {
+                        return isolated;
+                    }
+                },
+                NodeClock.SYSTEM);
     }
 
     @BeforeEach

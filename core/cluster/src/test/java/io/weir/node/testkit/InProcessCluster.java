@@ -59,7 +59,6 @@ public final class InProcessCluster implements AutoCloseable {
               gossip-interval = 150 ms
               leader-actions-interval = 100 ms
               singleton-proxy.singleton-identification-interval = 100 ms
-              distributed-data.weir.confirm-within = 5 s
             }
             """;
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.NodeClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -24,6 +25,7 @@ public final class LocalCalls implements NodeCalls {
     private static final ObjectMapper CBOR = new CBORMapper().registerModules(new Jdk8Module(), new JavaTimeModule());
 
     private final String name;
+    private final NodeClock clock = new TestClock();
     private final Map<String, LocalCalls> nodes;
     private final Set<String> absent;
     private final Map<String, Function<Object, CompletionStage<?>>> handlers = new ConcurrentHashMap<>();
@@ -96,6 +98,11 @@ public final class LocalCalls implements NodeCalls {
         List<String> all = List.copyOf(called);
         called.subList(0, all.size()).clear();
         return all;
+    }
+
+    @Override
+    public NodeClock clock() {
+        return clock;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.NodeScope;
 import java.net.BindException;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.apache.pekko.http.javadsl.settings.ParserSettings;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
+import scala.concurrent.duration.FiniteDuration;
 
 /**
  * HTTP server of the admin API. Serves health checks from the start, and everything else once the node is a member and
@@ -32,8 +34,7 @@ public final class AdminServer {
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
 
     /** Longer than reading a large document, staging it everywhere and activating it may take. */
-    private static final scala.concurrent.duration.FiniteDuration REQUEST_TIMEOUT =
-            scala.concurrent.duration.FiniteDuration.apply(90, TimeUnit.SECONDS);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(90);
 
     private final ActorSystem<?> system;
     private final AdminListenerSettings listening;
@@ -97,7 +98,7 @@ public final class AdminServer {
     }
 
     private ServerBuilder at(HostPort wanted) {
-        return Http.get(system).newServerAt(wanted.host(), wanted.port()).adaptSettings(AdminServer::settings);
+        return Http.get(system).newServerAt(wanted.host(), wanted.port()).adaptSettings(this::settings);
     }
 
     private CompletionStage<ServerBinding> bind(
@@ -119,14 +120,16 @@ public final class AdminServer {
         return new HostPort(wanted.host(), bound.localAddress().getPort());
     }
 
-    private static ServerSettings settings(ServerSettings settings) {
+    private ServerSettings settings(ServerSettings settings) {
         // Malformed requests get an error response but are not logged.
         ParserSettings parser = settings.getParserSettings().withIllegalHeaderWarnings(false);
         return settings.withParserSettings(parser)
                 // Health checks in HTTP/1.0 have no Host. Everything else still requires one of the API's own.
                 .withDefaultHostHeader(Host.create("localhost"))
                 .withParsingErrorHandler(MalformedRequests.class.getName())
-                .withTimeouts(settings.getTimeouts().withRequestTimeout(REQUEST_TIMEOUT));
+                .withTimeouts(settings.getTimeouts()
+                        .withRequestTimeout(FiniteDuration.apply(
+                                NodeScope.clock(system).timeout(REQUEST_TIMEOUT).toSeconds(), TimeUnit.SECONDS)));
     }
 
     private static ServerSettings withSession(ServerSettings settings) {

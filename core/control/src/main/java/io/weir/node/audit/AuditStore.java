@@ -20,8 +20,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -125,11 +125,11 @@ final class AuditStore {
             if (command.changes().isEmpty() && command.rows().isEmpty()) {
                 return false;
             }
-            boolean applied = log.writeRows(command, ClusterLog.TIMEOUT)
-                    .thenCompose(written -> log.await(written.orElseThrow().position(), ClusterLog.TIMEOUT))
-                    .toCompletableFuture()
-                    // The timeouts of the log end with the actor system.
-                    .orTimeout(2 * ClusterLog.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            CompletionStage<Void> moved = log.writeRows(command, ClusterLog.TIMEOUT)
+                    .thenCompose(written -> log.await(written.orElseThrow().position(), ClusterLog.TIMEOUT));
+            // The timeouts of the log end with the actor system.
+            boolean applied = log.clock()
+                    .orTimeout(moved, ClusterLog.TIMEOUT.multipliedBy(2))
                     .handle((done, failure) -> failure == null)
                     .join();
             if (!applied || command.changes().size() < MAX_BATCH) {

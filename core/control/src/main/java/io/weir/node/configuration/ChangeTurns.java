@@ -42,12 +42,13 @@ final class ChangeTurns {
      * @param longest the turn ends after this time, or else at the deadline
      */
     CompletionStage<Boolean> take(long untilNanos, Duration longest) {
-        long left = Math.min(longest.toMillis(), TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime()));
-        return left <= 0
-                ? CompletableFuture.completedFuture(false)
-                : claim(left)
-                        .thenCompose(granted ->
-                                granted ? CompletableFuture.completedFuture(true) : take(untilNanos, longest));
+        long leftMillis =
+                TimeUnit.NANOSECONDS.toMillis(untilNanos - calls.clock().nanos());
+        if (leftMillis <= 0 && calls.clock().isMissed(TimeUnit.MILLISECONDS.toNanos(-leftMillis))) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return claim(leftMillis <= 0 ? longest.toMillis() : Math.min(longest.toMillis(), leftMillis))
+                .thenCompose(granted -> granted ? CompletableFuture.completedFuture(true) : take(untilNanos, longest));
     }
 
     /** Ends this node's turn after the delay, unless it is taken again. */
@@ -66,15 +67,19 @@ final class ChangeTurns {
     }
 
     private synchronized CompletionStage<Boolean> onClaim(Claim claim) {
-        long now = System.nanoTime();
+        long now = calls.clock().nanos();
         Set<String> reachable = calls.nodes().stream()
                 .filter(NodeCalls.Node::reachable)
                 .map(NodeCalls.Node::name)
                 .collect(Collectors.toSet());
         line.entrySet().removeIf(place -> !reachable.contains(place.getKey()));
         Place own = new Place(now + TimeUnit.MILLISECONDS.toNanos(claim.millis()), new CompletableFuture<>());
-        line.put(claim.node(), own);
-        line.values().removeIf(place -> place.endNanos() - now <= 0);
+        if (claim.millis() == 0) {
+            line.remove(claim.node());
+        } else {
+            line.put(claim.node(), own);
+        }
+        line.values().removeIf(place -> calls.clock().isMissed(now - place.endNanos()));
         line.values().stream().findFirst().ifPresent(first -> first.granted().complete(true));
         return claim.millis() == 0
                 ? CompletableFuture.completedFuture(true)

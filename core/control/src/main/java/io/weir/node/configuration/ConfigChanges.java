@@ -31,6 +31,7 @@ import io.weir.node.configuration.ConfigChange.Applied;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.ChangeChecks;
+import io.weir.node.support.NodeClock;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.ConfigReport;
@@ -68,6 +69,7 @@ public final class ConfigChanges {
     private static final Duration BASELINE = Duration.ofMinutes(2);
 
     private final Services ports;
+    private final NodeClock clock;
     private final ConfigService config;
     private final PartIndex index;
     private final Executor blocking;
@@ -83,7 +85,8 @@ public final class ConfigChanges {
     /** What a change consults besides the configuration. */
     public record Services(ClusterView cluster, ClusterUsage usage, ConsumerStore consumers, ChangeChecks checks) {}
 
-    ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking) {
+    ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking, NodeClock clock) {
+        this.clock = clock;
         this.ports = ports;
         this.config = config;
         this.index = index;
@@ -92,7 +95,7 @@ public final class ConfigChanges {
 
     CompletionStage<HttpResponse> submit(AdminRequest call, ConfigChange change) {
         return baseline(change.options())
-                .thenCompose(usage -> enqueue(new Waiting(change, usage, System.nanoTime(), new CompletableFuture<>())))
+                .thenCompose(usage -> enqueue(new Waiting(change, usage, clock.nanos(), new CompletableFuture<>())))
                 .thenCompose(applied -> missing(applied.accepted())
                         .thenApplyAsync(missing -> response(call, change.options(), applied, missing), blocking));
     }
@@ -108,7 +111,7 @@ public final class ConfigChanges {
         if (options.confirm().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         return ports.usage()
                 .report(new ClusterUsage.Query(
                         now.minus(BASELINE),
@@ -178,7 +181,7 @@ public final class ConfigChanges {
         // A whole text replaces later changes too, so it has one deadline from its arrival on. An object can wait for
         // its turn.
         boolean isObject = batch.get(0).change.target().isPresent();
-        Duration age = Duration.ofNanos(System.nanoTime() - batch.get(0).sinceNanos);
+        Duration age = Duration.ofNanos(clock.nanos() - batch.get(0).sinceNanos);
         Duration waited = isObject ? Duration.ZERO : age;
         Duration patience = isObject && age.compareTo(MAX_WAIT) < 0 ? MAX_WAIT.minus(age) : Duration.ZERO;
         Live base = config.newest();
@@ -218,9 +221,9 @@ public final class ConfigChanges {
 
     /** The edit needs the other parts of the live revision. */
     private void awaitRevision(long revision) {
-        long end = System.nanoTime() + CATCH_UP.toNanos();
+        long end = clock.nanos() + CATCH_UP.toNanos();
         while (config.newest().revision() < revision) {
-            if (System.nanoTime() - end > 0) {
+            if (clock.isMissed(clock.nanos() - end)) {
                 throw unavailable("this node has not applied revision " + revision + " yet; use another node");
             }
             LockSupport.parkNanos(CATCH_UP.toNanos() / 100);
@@ -282,7 +285,7 @@ public final class ConfigChanges {
         }
         List<String> routes = AffectedRoutes.between(base.document(), next.document());
         ErrorRate rate = ErrorRate.baseline(first.usage.orElseThrow(), routes);
-        long now = System.currentTimeMillis();
+        long now = clock.millis();
         Pending pending = new Pending(
                 base.revision(),
                 options.caller().name(),
@@ -298,7 +301,7 @@ public final class ConfigChanges {
     private ChangeEffects effects(Configuration before, Configuration after) {
         StoredConsumers stored = ports.consumers().consumers();
         return ChangeEffects.between(
-                before.document(), after.document(), stored.hasCustomers(), stored::has, Instant.now());
+                before.document(), after.document(), stored.hasCustomers(), stored::has, clock.instant());
     }
 
     private static void requireNoNewAccess(List<AccessReport.Gain> gains) {
@@ -312,8 +315,8 @@ public final class ConfigChanges {
         }
     }
 
-    private static Parts edit(Waiting waiting, Parts before) {
-        if (System.nanoTime() - waiting.sinceNanos > MAX_WAIT.toNanos()) {
+    private Parts edit(Waiting waiting, Parts before) {
+        if (clock.isMissed(clock.nanos() - waiting.sinceNanos - MAX_WAIT.toNanos())) {
             throw unavailable("the change timed out in the queue");
         }
         if (before.pending().isPresent() && waiting.change.options().confirm().isPresent()) {
@@ -390,7 +393,7 @@ public final class ConfigChanges {
                 applied.before().document(),
                 applied.after().document(),
                 ports.checks().revoked(),
-                Instant.now());
+                clock.instant());
         if (access.needsHistory()) {
             for (ConfigService.Revision earlier :
                     config.history().toCompletableFuture().join()) {
@@ -415,7 +418,8 @@ public final class ConfigChanges {
         List<String> inherited = new InheritedState(
                         ports.checks().counts(),
                         ports.usage(),
-                        ports.consumers().consumers())
+                        ports.consumers().consumers(),
+                        clock)
                 .warnings(applied.before().document(), applied.after().document())
                 .join();
         return Stream.concat(applied.warnings().stream(), inherited.stream()).toList();

@@ -176,7 +176,7 @@ final class ConfigFollower {
             }
             return CompletableFuture.completedFuture(null);
         }
-        if (!backoff.isDue(System.nanoTime())) {
+        if (!backoff.isDue(log.clock().nanos())) {
             retries.wakeAfter(Backoff.FIRST);
             return CompletableFuture.completedFuture(null);
         }
@@ -224,12 +224,12 @@ final class ConfigFollower {
             }
         } catch (IOException e) {
             LOG.debug("{} cannot be stored", live, e);
-            retries.wakeAfter(backoff.failed(System.nanoTime()));
+            retries.wakeAfter(backoff.failed(log.clock().nanos()));
         }
     }
 
     private void failed(ConfigMark mark, Throwable failure) {
-        retries.wakeAfter(backoff.failed(System.nanoTime()));
+        retries.wakeAfter(backoff.failed(log.clock().nanos()));
         String reason = "revision " + mark.number() + " cannot be used on " + calls.self() + ": " + reason(failure);
         if (liveState.failed(reason)) {
             LOG.warn("{}; retrying", reason);
@@ -238,7 +238,7 @@ final class ConfigFollower {
 
     private CompletionStage<Verdict> stage(Stage request) {
         Duration left = Duration.ofMillis(request.millis());
-        long endNanos = System.nanoTime() + left.plus(CANDIDATE_GRACE).toNanos();
+        long endNanos = log.clock().nanos() + left.plus(CANDIDATE_GRACE).toNanos();
         return log.await(request.base(), left)
                 .thenComposeAsync(reached -> text(request), blocking)
                 .thenCompose(text -> step(() -> hold(request.mark(), text, endNanos)))
@@ -279,15 +279,18 @@ final class ConfigFollower {
     }
 
     private CompletionStage<Void> hold(ConfigMark mark, String text, long endNanos) {
-        if (System.nanoTime() - endNanos > 0 || logged.mark().number() >= mark.number()) {
+        if (log.clock().isMissed(log.clock().nanos() - endNanos)
+                || logged.mark().number() >= mark.number()) {
             throw new IllegalStateException("the change is over");
         }
         release();
         return staging.stage(mark, text, false).thenAccept(held -> {
             candidate = Optional.of(held);
             // The proposer may die, and the candidate holds ports.
-            scheduler.schedule(
-                    () -> step(() -> discard(mark)), Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
+            log.clock()
+                    .onDeadline(
+                            Duration.ofNanos(Math.max(1, endNanos - log.clock().nanos())),
+                            () -> step(() -> discard(mark)));
         });
     }
 

@@ -168,7 +168,7 @@ final class ConfigProposer {
                             describedRoutes(proposal.configuration().document())))
                     .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
                             proposal.configuration().document().certificates().size()));
-            untilNanos = System.nanoTime()
+            untilNanos = log.clock().nanos()
                     + timeout.minus(proposal.origin().waited())
                             .plus(proposal.origin().patience())
                             .toNanos();
@@ -190,7 +190,7 @@ final class ConfigProposer {
         }
 
         private Duration left() {
-            return Duration.ofNanos(Math.max(1_000_000, untilNanos - System.nanoTime()));
+            return Duration.ofNanos(Math.max(1_000_000, untilNanos - log.clock().nanos()));
         }
 
         CompletionStage<Outcome> run() {
@@ -202,7 +202,7 @@ final class ConfigProposer {
 
         /** Patience that is left over does not prolong the turn. */
         private CompletionStage<Outcome> begin() {
-            long now = System.nanoTime();
+            long now = log.clock().nanos();
             untilNanos = now + Math.min(timeout.toNanos(), untilNanos - now);
             return attempt();
         }
@@ -255,7 +255,7 @@ final class ConfigProposer {
                     hash,
                     base.number(),
                     base.hash(),
-                    System.currentTimeMillis(),
+                    log.clock().millis(),
                     proposal.origin().author(),
                     note);
         }
@@ -310,7 +310,7 @@ final class ConfigProposer {
             });
             boolean again = outcome instanceof Outcome.Stale
                     && proposal.ifMatch().isEmpty()
-                    && untilNanos - System.nanoTime() > 0;
+                    && !log.clock().isMissed(log.clock().nanos() - untilNanos);
             return discarded.thenCompose(done -> again ? attempt() : CompletableFuture.completedFuture(outcome));
         }
 

@@ -20,6 +20,7 @@ import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.TextBody;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.protocol.admin.PartsReport;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ public final class ConfigResource implements AdminExtension {
         this.config = config;
         this.blocking = blocking;
         consumers = services.consumers();
-        changes = new ConfigChanges(config, services, index, blocking);
+        changes = new ConfigChanges(config, services, index, blocking, NodeScope.clock(system));
     }
 
     /** Adds everything below {@code /v1/config}. */

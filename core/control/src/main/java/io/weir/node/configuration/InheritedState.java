@@ -4,6 +4,7 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.ChangeChecks;
+import io.weir.node.support.NodeClock;
 import io.weir.node.usage.ClusterUsage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,11 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A configured consumer is known by its name. This finds what a change would pass on to one that is new under its name. Never blocks. */
-record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, StoredConsumers stored) {
+record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, StoredConsumers stored, NodeClock clock) {
     static final int MAX_CONSUMERS = 50;
 
     /** Of each module, for each consumer. */
@@ -39,10 +39,12 @@ record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, Stored
                 ? Stream.empty()
                 : Stream.of("only " + MAX_CONSUMERS + " of the " + all.size()
                         + " new consumers were checked for counts that they would inherit under their names");
-        return concat(checked.stream().map(consumer -> counts(consumer, after)
-                        .thenCombine(used, (counts, keys) -> warning(consumer, counts, keys))))
-                .thenApply(found -> Stream.concat(found.stream(), unchecked).toList())
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return clock.orTimeout(
+                        concat(checked.stream().map(consumer -> counts(consumer, after)
+                                        .thenCombine(used, (counts, keys) -> warning(consumer, counts, keys))))
+                                .thenApply(found ->
+                                        Stream.concat(found.stream(), unchecked).toList()),
+                        TIMEOUT)
                 .exceptionally(
                         failure -> List.of(
                                 "the cluster did not report in time whether the new consumers would inherit counts under their names"));

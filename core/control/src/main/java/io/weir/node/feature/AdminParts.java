@@ -3,7 +3,9 @@ package io.weir.node.feature;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.state.NodeServices;
+import io.weir.node.support.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -36,6 +38,10 @@ public final class AdminParts {
 
     public ActorSystem<?> system() {
         return system;
+    }
+
+    public NodeClock clock() {
+        return NodeScope.clock(system);
     }
 
     public AdminServices ports() {

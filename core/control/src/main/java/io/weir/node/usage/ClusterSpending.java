@@ -34,7 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -87,9 +86,9 @@ public final class ClusterSpending implements Spending, SpendReports {
         timer = new OnDemandTask(
                 "spending", INTERVAL, scope.mailbox("weir-spending").scheduler(), this::flush);
         calls.serve(FLUSH, any -> flushed());
-        scope.onStop("weir-spending", () -> flushed()
-                .thenApply(done -> Done.getInstance())
-                .completeOnTimeout(Done.getInstance(), 3, TimeUnit.SECONDS));
+        scope.onStop("weir-spending", () -> scope.clock()
+                .completeOnTimeout(
+                        flushed().thenApply(done -> Done.getInstance()), Done.getInstance(), Duration.ofSeconds(3)));
     }
 
     @Override

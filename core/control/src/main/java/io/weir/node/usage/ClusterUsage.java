@@ -432,9 +432,7 @@ public final class ClusterUsage implements AutoCloseable {
     public CompletionStage<List<String>> handOver() {
         return copies.handOver()
                 .thenCombine(
-                        flushDaily()
-                                .toCompletableFuture()
-                                .completeOnTimeout(false, WRITE_DAILY.toMillis(), TimeUnit.MILLISECONDS),
+                        calls.clock().completeOnTimeout(flushDaily(), false, WRITE_DAILY),
                         (missing, written) -> missing);
     }
 

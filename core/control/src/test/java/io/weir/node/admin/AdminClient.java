@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.support.NodeEnvironment;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestKind;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,7 +14,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -58,8 +64,9 @@ public final class AdminClient implements AutoCloseable {
         static final ActorSystem<Void> SYSTEM = ActorSystem.create(
                 Behaviors.empty(),
                 "admin-tests",
-                ConfigFactory.parseString(
-                                """
+                ActorSystemSetup.create(
+                        BootstrapSetup.create(ConfigFactory.parseString(
+                                        """
                         pekko.loglevel = ERROR
                         pekko.daemonic = on
                         pekko.scheduler.implementation = io.weir.node.membership.TicklessScheduler
@@ -71,7 +78,8 @@ public final class AdminClient implements AutoCloseable {
                           sharding = ""
                         }
                         """)
-                        .withFallback(ConfigFactory.load()));
+                                .withFallback(ConfigFactory.load())),
+                        NodeScope.forOneSystem(new NodeEnvironment(new TestClock(), Map.of(), status -> {}))));
     }
 
     public HostPort address() {

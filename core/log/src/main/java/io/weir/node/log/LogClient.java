@@ -570,14 +570,16 @@ public final class LogClient {
 
     private void expire(long now) {
         List<CompletableFuture<?>> late = new ArrayList<>();
-        queued.removeIf(proposal -> proposal.endMillis() <= now && late.add(proposal.result()));
-        questions.values().removeIf(question -> question.endMillis() <= now && late.add(question.reply()));
-        waiters.removeIf(waiter -> waiter.endMillis() <= now && late.add(waiter.reached()));
+        queued.removeIf(proposal -> loop.isMissed(now - proposal.endMillis()) && late.add(proposal.result()));
+        questions
+                .values()
+                .removeIf(question -> loop.isMissed(now - question.endMillis()) && late.add(question.reply()));
+        waiters.removeIf(waiter -> loop.isMissed(now - waiter.endMillis()) && late.add(waiter.reached()));
         noteBehind();
         Batch sent = batch;
         if (sent != null) {
             List<Proposal> over = sent.proposals().stream()
-                    .filter(proposal -> proposal.endMillis() <= now)
+                    .filter(proposal -> loop.isMissed(now - proposal.endMillis()))
                     .toList();
             over.forEach(proposal -> late.add(proposal.result()));
             batch = over.size() == sent.proposals().size() ? null : sent;

@@ -8,4 +8,9 @@ public interface Loop {
     void schedule(Runnable task, long delayMillis);
 
     long millis();
+
+    /** Whether a wait counts as failed, this long after its deadline. The time is negative before the deadline. */
+    default boolean isMissed(long overdueMillis) {
+        return overdueMillis >= 0;
+    }
 }

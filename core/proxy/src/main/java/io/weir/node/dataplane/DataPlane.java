@@ -35,6 +35,7 @@ import io.weir.node.state.RecentRequests;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -94,7 +95,8 @@ public final class DataPlane implements EndpointObservations, Probes {
                     snapshots,
                     pickers.forLoop(index),
                     recorders.forLoop(index),
-                    endpoint -> ejectionListeners.forEach(listener -> listener.accept(endpoint)));
+                    endpoint -> ejectionListeners.forEach(listener -> listener.accept(endpoint)),
+                    settings.clock);
             loop.start(settings.maxLag);
             traffic.add(new LoopExchanges(loop, gates, tls.certificates(), maxRequests / settings.loops));
         }
@@ -146,7 +148,8 @@ public final class DataPlane implements EndpointObservations, Probes {
             int portOffset,
             NetworkMemory memory,
             NodeCapacity capacity,
-            Duration maxLag) {}
+            Duration maxLag,
+            NodeClock clock) {}
 
     /** @throws IllegalStateException if the requested transport is unavailable */
     public static DataPlane start(

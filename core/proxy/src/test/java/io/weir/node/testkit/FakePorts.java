@@ -16,6 +16,7 @@ import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
@@ -82,6 +83,7 @@ public final class FakePorts {
                 new ConfigFiles(Path.of("")),
                 Runnable::run,
                 FakeServices.addAll(NodeServices.NONE
+                        .with(NodeClock.class, new TestClock())
                         .with(PolicyStates.class, FakeServices.localStates())
                         .with(Spending.class, Spending.NONE)
                         .with(Thresholds.class, use -> {})

@@ -34,6 +34,7 @@ import io.weir.node.state.TicketKeys;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A data plane with real sockets and a document, without a control plane. */
 public final class TestGateway implements AutoCloseable {
+    /** Of the data plane and its policies. */
+    public final TestClock clock = new TestClock();
+
     private final EndpointStatuses statuses = new EndpointStatuses();
     private final Snapshots snapshots;
     private volatile Consumer<ExchangeRecord> observer = exchange -> {};
@@ -144,9 +148,10 @@ public final class TestGateway implements AutoCloseable {
         this.snapshots = snapshots;
         backendTls = new BackendTlsCompiler(tls, Runnable::run);
         compiler = new SnapshotCompiler(
-                change.apply(FakePorts.compiler(statuses, limiters, resolver, tls.certificates(), backendTls)));
+                change.apply(FakePorts.compiler(statuses, limiters, resolver, tls.certificates(), backendTls)
+                        .with(NodeClock.class, clock)));
         plane = DataPlane.start(
-                new DataPlane.Settings(transport, loops, 0, resources.memory(), resources.capacity(), MAX_LAG),
+                new DataPlane.Settings(transport, loops, 0, resources.memory(), resources.capacity(), MAX_LAG, clock),
                 snapshots,
                 new EndpointPickers(FakePorts.PLAIN_COOKIES, "here"),
                 recorders == null ? loop -> new Recording() : recorders,

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.support.NodeClock;
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -42,6 +42,12 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
 
     private final Cache<Trust, HttpClient> clients =
             Caffeine.newBuilder().maximumSize(MAX_CLIENTS).build();
+
+    private final NodeClock clock;
+
+    public OutboundCalls(NodeClock clock) {
+        this.clock = clock;
+    }
 
     private record Trust(List<X509Certificate> authorities, boolean verifies) {}
 
@@ -60,7 +66,7 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
                 : send(known, call, file);
     }
 
-    private static CompletionStage<Reply> send(HttpClient client, Call call, Optional<Path> file) {
+    private CompletionStage<Reply> send(HttpClient client, Call call, Optional<Path> file) {
         try {
             return bounded(call, client.sendAsync(request(call, file), info -> new BoundedBody(call.maxBytes(), null)));
         } catch (FileNotFoundException | RuntimeException e) {
@@ -83,10 +89,10 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     }
 
     /** The client's timeout covers only the response head. This one covers the body and releases the connection. */
-    private static CompletionStage<Reply> bounded(Call call, CompletableFuture<HttpResponse<byte[]>> exchange) {
+    private CompletionStage<Reply> bounded(Call call, CompletableFuture<HttpResponse<byte[]>> exchange) {
         CompletableFuture<Reply> reply = exchange.thenApply(
                 response -> new Reply(response.statusCode(), fields(response.headers()), response.body()));
-        reply.orTimeout(call.timeout().toMillis(), TimeUnit.MILLISECONDS).whenComplete((done, failure) -> {
+        clockOf(call).orTimeout(reply, call.timeout()).whenComplete((done, failure) -> {
             if (failure instanceof TimeoutException) {
                 exchange.cancel(true);
             }
@@ -94,15 +100,21 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
         return reply;
     }
 
-    private static HttpRequest request(Call call, Optional<Path> file) throws FileNotFoundException {
+    /** A timeout that the user has set is meant in real time. */
+    private NodeClock clockOf(Call call) {
+        return call.hasConfiguredTimeout() ? NodeClock.SYSTEM : clock;
+    }
+
+    private HttpRequest request(Call call, Optional<Path> file) throws FileNotFoundException {
         HttpRequest.BodyPublisher body = call.body().length == 0
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofByteArray(call.body());
         if (file.isPresent()) {
             body = HttpRequest.BodyPublishers.ofFile(file.get());
         }
-        HttpRequest.Builder builder =
-                HttpRequest.newBuilder(call.uri()).method(call.method(), body).timeout(call.timeout());
+        HttpRequest.Builder builder = HttpRequest.newBuilder(call.uri())
+                .method(call.method(), body)
+                .timeout(clockOf(call).timeout(call.timeout()));
         if (!"https".equalsIgnoreCase(call.uri().getScheme())) {
             // Without TLS the client would ask for an upgrade to HTTP/2 with each first request of a connection.
             builder.version(HttpClient.Version.HTTP_1_1);
@@ -118,12 +130,12 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     }
 
     private HttpClient client(Trust trust) {
-        return clients.get(trust, OutboundCalls::newClient);
+        return clients.get(trust, this::newClient);
     }
 
-    private static HttpClient newClient(Trust trust) {
+    private HttpClient newClient(Trust trust) {
         HttpClient.Builder builder = HttpClient.newBuilder()
-                .connectTimeout(CONNECT)
+                .connectTimeout(clock.timeout(CONNECT))
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .version(HttpClient.Version.HTTP_2);
         if (!trust.authorities.isEmpty() || !trust.verifies) {

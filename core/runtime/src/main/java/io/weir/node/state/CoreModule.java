@@ -7,6 +7,7 @@ import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.PolicyKind;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.Stage;
@@ -50,6 +51,11 @@ public interface CoreModule extends PolicyModule {
 
         /** State that outlives revisions. Only the first one creates it. */
         <T> T lasting(Class<T> type, Supplier<T> create);
+
+        @Override
+        default NodeClock clock() {
+            return service(NodeClock.class);
+        }
 
         Secrets secrets();
 

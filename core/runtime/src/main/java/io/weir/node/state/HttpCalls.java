@@ -35,7 +35,20 @@ public interface HttpCalls {
             Duration timeout,
             int maxBytes,
             List<X509Certificate> trust,
-            boolean verifies) {
+            boolean verifies,
+            boolean hasConfiguredTimeout) {
+        public Call(
+                String method,
+                URI uri,
+                Map<String, String> fields,
+                byte[] body,
+                Duration timeout,
+                int maxBytes,
+                List<X509Certificate> trust,
+                boolean verifies) {
+            this(method, uri, fields, body, timeout, maxBytes, trust, verifies, false);
+        }
+
         public Call(
                 String method,
                 URI uri,
@@ -53,7 +66,12 @@ public interface HttpCalls {
         }
 
         public Call withFields(Map<String, String> others) {
-            return new Call(method, uri, others, body, timeout, maxBytes, trust, verifies);
+            return new Call(method, uri, others, body, timeout, maxBytes, trust, verifies, hasConfiguredTimeout);
+        }
+
+        /** Marks the timeout as one that the user has set. */
+        public Call withConfiguredTimeout() {
+            return new Call(method, uri, fields, body, timeout, maxBytes, trust, verifies, true);
         }
 
         public static Call get(URI uri, Duration timeout, int maxBytes, List<X509Certificate> trust) {

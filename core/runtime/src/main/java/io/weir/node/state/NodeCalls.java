@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.node.support.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,9 @@ public interface NodeCalls {
 
     /** For a report that an edge node requests from a core node. */
     Duration CORE_TIMEOUT = Duration.ofSeconds(15);
+
+    /** This node's clock, which also watches the timeouts of calls. */
+    NodeClock clock();
 
     /** This node's name. */
     String self();

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.node.support.NodeClock;
 import io.weir.protocol.http.Problem;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -103,19 +104,24 @@ public final class StalenessGuard {
 
     /** Times out the waiters that started before this time. */
     public void timeOut(long sinceNanos) {
+        timeOut(sinceNanos, NodeClock.SYSTEM);
+    }
+
+    /** The same, for those whose deadline the clock counts as missed. */
+    public void timeOut(long sinceNanos, NodeClock clock) {
         if (!held) {
-            releaseBefore(sinceNanos);
+            releaseBefore(sinceNanos, clock);
         }
     }
 
     /** Times out the waiters that have been held for too long. */
-    public void timeOutHeld(long nowNanos, long maxNanos) {
-        releaseBefore(nowNanos - maxNanos);
+    public void timeOutHeld(long nowNanos, long maxNanos, NodeClock clock) {
+        releaseBefore(nowNanos - maxNanos, clock);
     }
 
-    private void releaseBefore(long sinceNanos) {
+    private void releaseBefore(long sinceNanos, NodeClock clock) {
         for (Waiting first = waiting.peek(); first != null; first = waiting.peek()) {
-            if (first.sinceNanos - sinceNanos > 0) {
+            if (!clock.isMissed(sinceNanos - first.sinceNanos)) {
                 return;
             }
             if (waiting.remove(first)) {

@@ -4,8 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's source of time: its wall clock, the monotonic clock of its control plane, and its deadlines. A deadline ends the wait for
@@ -20,19 +23,27 @@ public interface NodeClock extends InstantSource {
     /** For a deadline that is polled: whether it counts as missed, this long after it. The time is negative before the deadline. */
     boolean isMissed(long overdueNanos);
 
+    /** For a deadline at this value of {@link #nanos}: the {@link System#nanoTime} at which to ask {@link #isMissed} next. */
+    long nextCheck(long dueNanos);
+
     /** Runs the task, which must not block, when the deadline is missed. Returns what cancels it. */
     Runnable onDeadline(Duration after, Runnable task);
 
     /** The value for a timeout that a library or an event loop watches. Prefer the other methods: in tests, this one never ends. */
     Duration timeout(Duration usual);
 
+    /** For a call that watches the timeout which it is given, such as an ask of Pekko. It fails with a {@link TimeoutException}. */
+    <T> CompletionStage<T> within(Duration timeout, Function<Duration, CompletionStage<T>> call);
+
     /** As {@link CompletableFuture#orTimeout}. */
-    default <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, Duration after) {
+    default <T> CompletableFuture<T> orTimeout(CompletionStage<T> stage, Duration after) {
+        CompletableFuture<T> future = stage.toCompletableFuture();
         return atDeadline(future, after, () -> future.completeExceptionally(new TimeoutException()));
     }
 
     /** As {@link CompletableFuture#completeOnTimeout}. */
-    default <T> CompletableFuture<T> completeOnTimeout(CompletableFuture<T> future, T value, Duration after) {
+    default <T> CompletableFuture<T> completeOnTimeout(CompletionStage<T> stage, @Nullable T value, Duration after) {
+        CompletableFuture<T> future = stage.toCompletableFuture();
         return atDeadline(future, after, () -> future.complete(value));
     }
 
@@ -69,6 +80,11 @@ public interface NodeClock extends InstantSource {
         }
 
         @Override
+        public long nextCheck(long dueNanos) {
+            return dueNanos;
+        }
+
+        @Override
         public Runnable onDeadline(Duration after, Runnable task) {
             // The JDK drops its timer as soon as the future is complete.
             CompletableFuture<Boolean> missed = new CompletableFuture<>();
@@ -84,6 +100,11 @@ public interface NodeClock extends InstantSource {
         @Override
         public Duration timeout(Duration usual) {
             return usual;
+        }
+
+        @Override
+        public <T> CompletionStage<T> within(Duration timeout, Function<Duration, CompletionStage<T>> call) {
+            return call.apply(timeout);
         }
     }
 }

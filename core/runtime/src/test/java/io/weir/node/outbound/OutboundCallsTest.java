@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.WireMessage;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class OutboundCallsTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 
-    private final OutboundCalls calls = new OutboundCalls();
+    private final OutboundCalls calls = new OutboundCalls(new TestClock());
 
     @Test
     void aCallIsSentAsItIsAndItsResponseComesBack() {

@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.support.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,10 +45,10 @@ class StalenessGuardTest {
 
     @Test
     void aRequestIsHeldForALimitedTime() {
-        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS - 1, StalenessGuard.MAX_HELD_NANOS);
+        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS - 1, StalenessGuard.MAX_HELD_NANOS, NodeClock.SYSTEM);
         assertThat(outcomes).isEmpty();
 
-        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS, StalenessGuard.MAX_HELD_NANOS);
+        guard.timeOutHeld(now + StalenessGuard.MAX_HELD_NANOS, StalenessGuard.MAX_HELD_NANOS, NodeClock.SYSTEM);
         assertThat(outcomes).containsExactly(false);
     }
 

@@ -3,13 +3,16 @@ package io.weir.node.testkit;
 import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * The clock of nodes in tests. It runs with the system's clocks, and the test can advance it or set its date.
@@ -34,7 +37,17 @@ public final class TestClock implements NodeClock {
     }
 
     private final AtomicLong aheadNanos = new AtomicLong();
+    private final InstantSource wall;
     private volatile long wallAheadMillis;
+
+    public TestClock() {
+        this(InstantSource.system());
+    }
+
+    /** With the test's own wall clock, which may stand still. */
+    public TestClock(InstantSource wall) {
+        this.wall = wall;
+    }
 
     /** Moves the wall clock, the monotonic clock and the deadlines. */
     public synchronized void advance(Duration time) {
@@ -44,18 +57,18 @@ public final class TestClock implements NodeClock {
 
     /** Sets the wall clock alone, which then runs on. */
     public synchronized TestClock setTo(Instant now) {
-        wallAheadMillis = now.toEpochMilli() - System.currentTimeMillis();
+        wallAheadMillis = now.toEpochMilli() - wall.millis();
         return this;
     }
 
     @Override
     public Instant instant() {
-        return Instant.now().plusMillis(wallAheadMillis);
+        return wall.instant().plusMillis(wallAheadMillis);
     }
 
     @Override
     public long millis() {
-        return System.currentTimeMillis() + wallAheadMillis;
+        return wall.millis() + wallAheadMillis;
     }
 
     @Override
@@ -68,6 +81,12 @@ public final class TestClock implements NodeClock {
         return overdueNanos >= 0 && Idleness.isSeenWithin(overdueNanos);
     }
 
+    /** Soon, because the test may advance this clock at any time. */
+    @Override
+    public long nextCheck(long dueNanos) {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
+    }
+
     @Override
     public Runnable onDeadline(Duration after, Runnable task) {
         Timer timer = new Timer(nanos() + after.toNanos(), task);
@@ -78,6 +97,11 @@ public final class TestClock implements NodeClock {
     @Override
     public Duration timeout(Duration usual) {
         return usual.compareTo(OUT_OF_REACH) < 0 ? OUT_OF_REACH : usual;
+    }
+
+    @Override
+    public <T> CompletionStage<T> within(Duration timeout, Function<Duration, CompletionStage<T>> call) {
+        return orTimeout(call.apply(timeout(timeout)).thenApply(result -> result), timeout);
     }
 
     private static void runMissed() {

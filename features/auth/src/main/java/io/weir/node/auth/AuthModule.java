@@ -116,7 +116,8 @@ public final class AuthModule implements NodeModule {
                         node.blocking(),
                         (name, forget, by) -> revocations
                                 .revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by)
-                                .thenApply(ReplicationResult::stored)));
+                                .thenApply(ReplicationResult::stored),
+                        node.clock()));
         providers.registerMetrics(node.metrics());
         Optional<NodeSettings.AdminOidc> settings = node.settings().admin().oidc();
         AdminIssuer issuer = settings.map(

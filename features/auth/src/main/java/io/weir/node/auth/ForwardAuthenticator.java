@@ -91,14 +91,15 @@ final class ForwardAuthenticator implements Authenticator {
                     .send(
                             calls::send,
                             new HttpCalls.Call(
-                                    "GET",
-                                    policy.url(),
-                                    question.fields(exchange),
-                                    new byte[0],
-                                    policy.timeout(),
-                                    MAX_BYTES,
-                                    List.of(),
-                                    policy.verifies()));
+                                            "GET",
+                                            policy.url(),
+                                            question.fields(exchange),
+                                            new byte[0],
+                                            policy.timeout(),
+                                            MAX_BYTES,
+                                            List.of(),
+                                            policy.verifies())
+                                    .withConfiguredTimeout());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e); // the workers are overloaded
         }

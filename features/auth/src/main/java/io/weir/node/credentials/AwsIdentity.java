@@ -4,10 +4,10 @@ import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.EnumNames;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.UpstreamCredentials.Failure;
+import io.weir.node.support.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class AwsIdentity {
     private final String source;
     private final Supplier<AwsCredentialsIdentity> provider;
     private final Executor workers;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final AtomicReference<@Nullable CompletableFuture<?>> renewal = new AtomicReference<>();
     private volatile State state;
 
@@ -54,14 +53,14 @@ final class AwsIdentity {
         private final Map<BackendCredentials.AwsRole, AwsIdentity> byRole = new ConcurrentHashMap<>();
 
         /** Calls no server. */
-        AwsIdentity of(BackendCredentials.AwsRole role, Executor workers) {
+        AwsIdentity of(BackendCredentials.AwsRole role, Executor workers, NodeClock clock) {
             return byRole.computeIfAbsent(
                     role,
                     any -> new AwsIdentity(
                             "the role of the " + EnumNames.of(role),
                             provider(role)::resolveCredentials,
                             workers,
-                            InstantSource.system()));
+                            clock));
         }
 
         private static AwsCredentialsProvider provider(BackendCredentials.AwsRole role) {
@@ -75,7 +74,7 @@ final class AwsIdentity {
     }
 
     /** @param source for messages */
-    AwsIdentity(String source, Supplier<AwsCredentialsIdentity> provider, Executor workers, InstantSource clock) {
+    AwsIdentity(String source, Supplier<AwsCredentialsIdentity> provider, Executor workers, NodeClock clock) {
         this.source = source;
         this.provider = provider;
         this.workers = workers;
@@ -84,14 +83,14 @@ final class AwsIdentity {
     }
 
     /** Blocks. */
-    static AwsIdentity of(BackendCredentials.AwsKey key, Secrets secrets) throws IOException {
+    static AwsIdentity of(BackendCredentials.AwsKey key, Secrets secrets, NodeClock clock) throws IOException {
         String id = CredentialsCompiler.line(key.id(), secrets);
         String secret = CredentialsCompiler.line(key.secret(), secrets);
         AwsCredentialsIdentity fixed = key.sessionToken().isEmpty()
                 ? AwsCredentialsIdentity.create(id, secret)
                 : AwsSessionCredentialsIdentity.create(
                         id, secret, CredentialsCompiler.line(key.sessionToken().get(), secrets));
-        AwsIdentity identity = new AwsIdentity(key.id().toString(), () -> fixed, Runnable::run, InstantSource.system());
+        AwsIdentity identity = new AwsIdentity(key.id().toString(), () -> fixed, Runnable::run, clock);
         identity.state = new State(fixed, Instant.MAX, Optional.empty());
         return identity;
     }
@@ -121,7 +120,7 @@ final class AwsIdentity {
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<?> running = renewal.compareAndExchange(null, begun);
         if (running == null) {
-            begun.completeOnTimeout(false, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+            clock.completeOnTimeout(begun, false, Duration.ofSeconds(MAX_WAIT_SECONDS));
             workers.execute(() -> {
                 try {
                     renew();

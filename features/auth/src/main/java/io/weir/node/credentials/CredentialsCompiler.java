@@ -42,9 +42,12 @@ public final class CredentialsCompiler {
             return new AwsSigner(
                     aws,
                     aws.key().isPresent()
-                            ? AwsIdentity.of(aws.key().get(), secrets)
+                            ? AwsIdentity.of(aws.key().get(), secrets, gateway.clock())
                             : gateway.lasting(AwsIdentity.Roles.class, AwsIdentity.Roles::new)
-                                    .of(aws.role().orElseThrow(), gateway.service(SharedTokens.class).workers));
+                                    .of(
+                                            aws.role().orElseThrow(),
+                                            gateway.service(SharedTokens.class).workers,
+                                            gateway.clock()));
         } catch (IOException | StagingException e) {
             throw new StagingException("upstream " + upstream.name() + ": credentials: " + e.getMessage());
         }

@@ -2,7 +2,6 @@ package io.weir.node.credentials;
 
 import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -11,7 +10,6 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.admin.StatusReport.Finding;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,8 +33,8 @@ public final class CredentialsModule implements NodeModule {
                 new SharedTokens(
                         onChange -> ConditionalEntries.start(system, SharedTokens.SET, onChange),
                         node.get(Sealer.class),
-                        InstantSource.system(),
-                        Periodic.scheduler(system),
+                        node.clock(),
+                        (task, delay) -> node.clock().onDeadline(delay, task),
                         node.blocking()));
         node.snapshots().onRemoval(inUse -> {
             if (Members.of(system).leads()) {

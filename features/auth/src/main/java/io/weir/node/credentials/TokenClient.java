@@ -180,13 +180,14 @@ final class TokenClient {
         Map<String, String> headers = new HashMap<>(Map.of("Accept", "application/json"));
         request.getHeaderMap().forEach((name, values) -> headers.put(name, values.get(0)));
         return new HttpCalls.Call(
-                "POST",
-                url(),
-                headers,
-                request.getBody().getBytes(StandardCharsets.UTF_8),
-                settings.timeout(),
-                MAX_REPLY_BYTES,
-                trust);
+                        "POST",
+                        url(),
+                        headers,
+                        request.getBody().getBytes(StandardCharsets.UTF_8),
+                        settings.timeout(),
+                        MAX_REPLY_BYTES,
+                        trust)
+                .withConfiguredTimeout();
     }
 
     private ClientAuthentication authentication() throws JOSEException {

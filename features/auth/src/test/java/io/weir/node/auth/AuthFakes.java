@@ -18,6 +18,7 @@ import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.FakeServices;
 import io.weir.node.testkit.LocalReplays;
 import io.weir.node.testkit.Secret;
+import io.weir.node.testkit.TestClock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,7 +39,8 @@ public final class AuthFakes implements FakeServices, FakeNode.Feature {
                                 FakePorts.NO_SECRETS,
                                 Sealer.UNAVAILABLE,
                                 Runnable::run,
-                                NO_ENDS))
+                                NO_ENDS,
+                                new TestClock()))
                 .with(ReplayDetector.class, new LocalReplays())
                 .with(FailedLoginLimiter.Memory.class, new FailedLoginLimiter.Memory())
                 .with(StoredConsumers.class, StoredConsumers.NONE);
@@ -72,7 +74,8 @@ public final class AuthFakes implements FakeServices, FakeNode.Feature {
                                 secrets,
                                 sealing,
                                 workers,
-                                revocations instanceof SessionRevoker ends ? ends : NO_ENDS));
+                                revocations instanceof SessionRevoker ends ? ends : NO_ENDS,
+                                new TestClock()));
     }
 
     public static AuthPorts ports(CompilerPorts ports) {

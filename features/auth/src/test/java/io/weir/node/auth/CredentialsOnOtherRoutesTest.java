@@ -9,6 +9,7 @@ import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
@@ -84,7 +85,7 @@ class CredentialsOnOtherRoutesTest {
                 .toString();
         return TestGateway.start(
                 AuthFakes.asking(
-                        new OutboundCalls(),
+                        new OutboundCalls(new TestClock()),
                         ref -> (ref.toString().contains("SHARED") ? "s".repeat(32) : TestIssuer.SECRET)
                                 .getBytes(StandardCharsets.UTF_8),
                         new SwitchedRevocations(),
@@ -208,7 +209,11 @@ class CredentialsOnOtherRoutesTest {
                                 .formatted(issuer.issuer(), issuer.jwks(), Hashes.sha256("secret")))
                 .toString();
         try (TestGateway gateway = TestGateway.start(
-                        AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), workers),
+                        AuthFakes.asking(
+                                new OutboundCalls(new TestClock()),
+                                FakePorts.NO_SECRETS,
+                                new SwitchedRevocations(),
+                                workers),
                         document);
                 WireClient client = gateway.client()) {
             String request = " HTTP/1.1\r\nHost: " + host + "\r\nReferer: " + sent + "\r\n\r\n";

@@ -7,6 +7,7 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
@@ -45,7 +46,7 @@ class DecidersOnTheWireTest {
     private TestGateway gateway(String credential) {
         return TestGateway.start(
                 AuthFakes.asking(
-                        new OutboundCalls(),
+                        new OutboundCalls(new TestClock()),
                         ref -> (TestIssuer.SECRET + "\n").getBytes(StandardCharsets.UTF_8),
                         revocations,
                         workers),

@@ -10,6 +10,7 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
@@ -65,7 +66,7 @@ class LoginsOnTheWireTest {
     private TestGateway gateway(String more) {
         return TestGateway.start(
                 AuthFakes.asking(
-                        new OutboundCalls(),
+                        new OutboundCalls(new TestClock()),
                         ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                         revocations,
                         workers),
@@ -350,7 +351,7 @@ class LoginsOnTheWireTest {
         assertThat(document).contains("trusted");
         try (TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(
-                                new OutboundCalls(),
+                                new OutboundCalls(new TestClock()),
                                 ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                                 revocations,
                                 workers),
@@ -384,7 +385,7 @@ class LoginsOnTheWireTest {
     @Test
     void withoutASecretOfTheClusterSuchADocumentIsRefused() {
         UnaryOperator<CompilerPorts> ports = AuthFakes.asking(
-                new OutboundCalls(), ref -> new byte[] {'s'}, Sealer.UNAVAILABLE, revocations, workers);
+                new OutboundCalls(new TestClock()), ref -> new byte[] {'s'}, Sealer.UNAVAILABLE, revocations, workers);
         assertThatThrownBy(() -> TestGateway.start(ports, document("")).close())
                 .isInstanceOf(StagingException.class)
                 .hasMessageContaining("weir.cluster.secret-file");

@@ -8,6 +8,7 @@ import io.weir.node.testkit.EndedExchange;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
@@ -61,7 +62,7 @@ final class TokenGroupsTest {
     private final SwitchedRevocations revocations = new SwitchedRevocations();
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
     private final TestGateway gateway = TestGateway.start(
-            AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers),
+            AuthFakes.asking(new OutboundCalls(new TestClock()), FakePorts.NO_SECRETS, revocations, workers),
             Documents.to(backend).more(ROUTES.formatted(issuer.issuer())).toString());
 
     @AfterEach

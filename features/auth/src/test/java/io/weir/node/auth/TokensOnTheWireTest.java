@@ -12,6 +12,7 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.TestKey;
@@ -45,7 +46,8 @@ class TokensOnTheWireTest {
 
     private TestGateway gateway(String jwt) {
         return TestGateway.start(
-                AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers), document(jwt));
+                AuthFakes.asking(new OutboundCalls(new TestClock()), FakePorts.NO_SECRETS, revocations, workers),
+                document(jwt));
     }
 
     private String document(String jwt) {
@@ -169,7 +171,9 @@ class TokensOnTheWireTest {
                         + " }\n")
                 .toString();
         try (TestGateway gateway = TestGateway.start(
-                        AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers), document);
+                        AuthFakes.asking(
+                                new OutboundCalls(new TestClock()), FakePorts.NO_SECRETS, revocations, workers),
+                        document);
                 WireClient client = gateway.client()) {
             Map<String, Object> claims = issuer.claims("client-7", "orders");
             claims.put("scope", "orders:read");
@@ -230,7 +234,10 @@ class TokensOnTheWireTest {
         String document = document(discovered() + ", algorithms: [HS256], secret: \"file:secret\"");
         try (TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(
-                                new OutboundCalls(), ref -> Objects.requireNonNull(file.get()), revocations, workers),
+                                new OutboundCalls(new TestClock()),
+                                ref -> Objects.requireNonNull(file.get()),
+                                revocations,
+                                workers),
                         document);
                 WireClient client = gateway.client()) {
             String old = signedWith(first);

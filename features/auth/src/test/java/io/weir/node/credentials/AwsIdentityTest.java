@@ -3,6 +3,7 @@ package io.weir.node.credentials;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.UpstreamCredentials;
+import io.weir.node.testkit.TestClock;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -33,7 +34,7 @@ class AwsIdentityTest {
                         .build();
             },
             work::add,
-            () -> now);
+            new TestClock(() -> now));
 
     /** The id of the key that a request gets after these seconds, and whether it has waited. */
     private String requestAfter(int seconds) {

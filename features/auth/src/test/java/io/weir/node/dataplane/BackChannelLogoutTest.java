@@ -8,6 +8,7 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.TestKey;
@@ -56,7 +57,7 @@ class BackChannelLogoutTest {
     private TestGateway gateway(TestBackend to) {
         return TestGateway.start(
                 AuthFakes.asking(
-                        new OutboundCalls(),
+                        new OutboundCalls(new TestClock()),
                         ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                         revocations,
                         workers),

@@ -12,6 +12,7 @@ import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WebSocketBackend;
@@ -49,7 +50,7 @@ final class EndedCredentialsOnTheWireTest {
 
     private TestGateway gateway(TestBackend backend, Instant expires) {
         return TestGateway.start(
-                AuthFakes.asking(new OutboundCalls(), FakePorts.NO_SECRETS, revocations, workers),
+                AuthFakes.asking(new OutboundCalls(new TestClock()), FakePorts.NO_SECRETS, revocations, workers),
                 Documents.to(backend)
                         .route("policies: [in]")
                         .more(

@@ -8,6 +8,7 @@ import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -78,7 +79,11 @@ final class CacheIdentityTest {
         try (decider;
                 TestBackend backend = backend("Cache-Control: max-age=60\r\n", "X-User");
                 TestGateway gateway = TestGateway.start(
-                        AuthFakes.asking(new OutboundCalls(), ref -> new byte[0], new SwitchedRevocations(), workers),
+                        AuthFakes.asking(
+                                new OutboundCalls(new TestClock()),
+                                ref -> new byte[0],
+                                new SwitchedRevocations(),
+                                workers),
                         document(
                                 backend,
                                 "forward-auth: { url: \"http://" + decider.address()

@@ -12,6 +12,7 @@ import io.weir.node.auth.token.SignatureProvider;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.TestKey;
@@ -82,7 +83,7 @@ class IdentitiesOnTheWireTest {
 
     private TestGateway gateway(String document) {
         return TestGateway.start(
-                AuthFakes.asking(new OutboundCalls(), ref -> file, Revocations.NONE, workers), document);
+                AuthFakes.asking(new OutboundCalls(new TestClock()), ref -> file, Revocations.NONE, workers), document);
     }
 
     private String token(String issuer, String subject, String n) {

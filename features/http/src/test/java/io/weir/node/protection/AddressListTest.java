@@ -10,6 +10,7 @@ import io.weir.node.state.DataSources;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.protocol.http.value.IpAddress;
 import java.io.ByteArrayOutputStream;
@@ -48,7 +49,7 @@ final class AddressListTest {
                 .replaceFirst("\r\n", "\r\nConnection: close\r\n"));
         connection.socket().close();
     });
-    private static final OutboundCalls CALLS = new OutboundCalls();
+    private static final OutboundCalls CALLS = new OutboundCalls(new TestClock());
 
     @AfterEach
     void close() {

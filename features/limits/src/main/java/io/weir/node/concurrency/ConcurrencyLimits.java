@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotInbox;
 import io.weir.node.state.InUse;
+import io.weir.node.support.NodeClock;
 import java.util.Map;
 
 /** The tables of this node's limits, by name. One exists while a revision, a request or a hold refers to it. Thread-safe. */
@@ -23,8 +24,8 @@ public final class ConcurrencyLimits {
     volatile boolean hasRegions;
 
     /** @param wake called when requests wait for the control side */
-    public ConcurrencyLimits(Runnable wake) {
-        inbox = new SlotInbox(wake);
+    public ConcurrencyLimits(Runnable wake, NodeClock clock) {
+        inbox = new SlotInbox(wake, clock::isMissed);
     }
 
     /** @param name begins with {@link #UPSTREAM}, {@link #ENDPOINT} or {@link #POLICY} */

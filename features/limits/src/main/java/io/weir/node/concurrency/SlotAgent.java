@@ -34,7 +34,7 @@ final class SlotAgent {
     /** Stands for the nodes that a region does not know if it has started while cut off. */
     private static final int ABSENT_CORES = 2;
 
-    final ConcurrencyLimits limits = new ConcurrencyLimits(this::wake);
+    final ConcurrencyLimits limits;
 
     private final NodeScope scope;
     private final boolean regional;
@@ -54,6 +54,7 @@ final class SlotAgent {
         this.mailbox = mailbox;
         this.regional = regional;
         wire = regional ? "weir-slots-region" : "weir-slots";
+        limits = new ConcurrencyLimits(this::wake, scope.clock());
         node = new SlotNode(Members.id(scope.members().self()), limits.inbox, this::send, System.nanoTime());
         timer = new OnDemandTask("concurrency", Duration.ofMillis(10), mailbox.scheduler(), () -> {
             wake();

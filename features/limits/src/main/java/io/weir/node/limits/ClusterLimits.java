@@ -35,14 +35,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -270,7 +269,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
             return CompletableFuture.failedStage(new IllegalStateException("the region " + inRegion + " has no node"));
         }
         ActorRef<LimitMessage> owner = SystemActors.on(system, ranked.get(0).address(), LimitAgent.REGION_NAME);
-        return AskPattern.ask(owner, inspect, OWNER_TIMEOUT, system.scheduler());
+        return SystemActors.ask(system, owner, inspect, OWNER_TIMEOUT);
     }
 
     private static LimitView view(

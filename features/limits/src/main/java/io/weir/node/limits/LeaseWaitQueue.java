@@ -9,6 +9,7 @@ import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Waiter;
 import io.weir.node.support.LogThrottle;
+import io.weir.node.support.NodeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,8 @@ final class LeaseWaitQueue {
     /** How long a request may wait for the next owner. */
     final long failoverNanos;
 
+    private final NodeClock clock;
+
     private final LogThrottle fullLog = new LogThrottle();
     private final NodeLeases nodeLeases;
     private final ConcurrentLinkedQueue<Waiting> newcomers = new ConcurrentLinkedQueue<>();
@@ -49,7 +52,8 @@ final class LeaseWaitQueue {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Waiting(LimitCellTable table, byte[] key, Executor loop, Waiter waiter, long sinceNanos) {}
 
-    LeaseWaitQueue(NodeLeases nodeLeases, boolean hasRegion) {
+    LeaseWaitQueue(NodeLeases nodeLeases, boolean hasRegion, NodeClock clock) {
+        this.clock = clock;
         this.failoverNanos = LimitCell.MAX_FAILOVER_WAIT_NANOS + (hasRegion ? FLAP_NANOS : 0);
         this.nodeLeases = nodeLeases;
     }
@@ -106,8 +110,7 @@ final class LeaseWaitQueue {
         }
         while (!queue.isEmpty()) {
             long admission = cell.admit(nowNanos);
-            if (admission == LimitCell.WAIT
-                    && nowNanos - queue.element().sinceNanos() < cell.maxWaitNanos(failoverNanos, nowNanos)) {
+            if (admission == LimitCell.WAIT && mayWait(cell, queue.element(), nowNanos)) {
                 nodeLeases.await(cell, 0);
                 return;
             }
@@ -115,6 +118,12 @@ final class LeaseWaitQueue {
             decide(cell, queue.remove(), admission);
         }
         waiting.remove(cell);
+    }
+
+    private boolean mayWait(LimitCell cell, Waiting one, long nowNanos) {
+        long maxNanos = cell.maxWaitNanos(failoverNanos, nowNanos);
+        long overdueNanos = nowNanos - one.sinceNanos() - maxNanos;
+        return overdueNanos < 0 || maxNanos > 0 && !clock.isMissed(overdueNanos);
     }
 
     private void decide(LimitCell cell, Waiting one, long admission) {

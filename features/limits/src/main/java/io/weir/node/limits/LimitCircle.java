@@ -45,7 +45,7 @@ final class LimitCircle {
         this.regional = shards == null;
         this.leases =
                 new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, counts, this::wakeAgent);
-        this.waiting = new LeaseWaitQueue(leases, Members.of(system).hasOwnRegion());
+        this.waiting = new LeaseWaitQueue(leases, Members.of(system).hasOwnRegion(), NodeScope.clock(system));
         this.agent = system.systemActorOf(
                 Behaviors.setup(context -> new LimitAgent(context, this, shards).behavior()),
                 regional ? LimitAgent.REGION_NAME : LimitAgent.NAME,

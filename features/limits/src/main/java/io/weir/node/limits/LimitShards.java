@@ -3,20 +3,20 @@ package io.weir.node.limits;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Placement;
+import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.sharding.typed.ShardingMessageExtractor;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.apache.pekko.japi.function.Function;
 
 /**
  * Reaches partitions through sharding. Sharding places one shard at a time, each with a write to a majority, so partitions are
@@ -59,11 +59,11 @@ final class LimitShards {
     <T> CompletionStage<T> ask(int partition, Function<ActorRef<T>, LimitMessage> message, Duration timeout) {
         return Members.of(system).count() == 0
                 ? CompletableFuture.failedStage(new IllegalStateException("this node is not a member of a cluster"))
-                : AskPattern.ask(
+                : SystemActors.ask(
+                        system,
                         region,
                         (ActorRef<T> replyTo) -> new LimitEnvelope(TO_GROUP + partition, message.apply(replyTo)),
-                        timeout,
-                        system.scheduler());
+                        timeout);
     }
 
     /** For a partition whose group is split. */

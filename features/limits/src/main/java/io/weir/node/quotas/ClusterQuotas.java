@@ -77,7 +77,7 @@ public final class ClusterQuotas {
         this.former = former;
         log = ClusterLog.get(system);
         held = HeldCredit.of(system);
-        ledger = new QuotaLedger(run());
+        ledger = new QuotaLedger(run(), scope.clock()::isMissed);
         driver = new LedgerDriver(scope, "weir-quotas", "quota-claims", steps);
         scope.onSystem(next -> {
             long run = run();

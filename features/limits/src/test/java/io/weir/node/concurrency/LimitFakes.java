@@ -7,6 +7,7 @@ import io.weir.node.state.LimitQuery;
 import io.weir.node.state.NodeServices;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.FakeServices;
+import io.weir.node.testkit.TestClock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LimitFakes implements FakeServices, FakeNode.Feature {
     @Override
     public NodeServices addTo(NodeServices services) {
-        return services.with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {}));
+        return services.with(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {}, new TestClock()));
     }
 
     @Override

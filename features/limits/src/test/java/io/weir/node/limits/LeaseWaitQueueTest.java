@@ -8,6 +8,7 @@ import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.LimitTimes;
 import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.state.Limiter;
+import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class LeaseWaitQueueTest {
     @ParameterizedTest
     @CsvSource({"false, 15", "true, 23"})
     void aRequestWaitsLongerForAnOwnerWithRegions(boolean hasRegion, int seconds) {
-        LeaseWaitQueue queue = new LeaseWaitQueue(leases, hasRegion);
+        LeaseWaitQueue queue = new LeaseWaitQueue(leases, hasRegion, NodeClock.SYSTEM);
         enter(queue, (admission, status) -> decisions.add(admission));
         assertThat(decisionsAt(queue, seconds - 1)).isEmpty();
         assertThat(decisionsAt(queue, seconds)).containsExactly(Limiter.Admission.DENIED);
@@ -44,7 +45,7 @@ class LeaseWaitQueueTest {
 
     @Test
     void aWaiterThatThrowsKeepsNoOtherFromItsDecision() {
-        LeaseWaitQueue queue = new LeaseWaitQueue(leases, false);
+        LeaseWaitQueue queue = new LeaseWaitQueue(leases, false, NodeClock.SYSTEM);
         enter(queue, (admission, status) -> {
             throw new IllegalStateException("expected by the test");
         });

@@ -8,6 +8,7 @@ import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
 import io.weir.node.quotas.decide.QuotaKey;
 import io.weir.node.quotas.decide.QuotaLedger;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.testkit.RegionLinks;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Scheduler;
@@ -380,7 +381,7 @@ final class QuotaRegionsSimulationTest {
             final int region;
             final boolean core;
             long run = ++serial;
-            final QuotaLedger ledger = new QuotaLedger(run);
+            final QuotaLedger ledger = new QuotaLedger(run, NodeClock.SYSTEM::isMissed);
             QuotaAccount account = newAccount();
             boolean crashed;
             boolean ticking;

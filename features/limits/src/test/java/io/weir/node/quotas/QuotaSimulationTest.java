@@ -7,6 +7,7 @@ import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
 import io.weir.node.quotas.decide.QuotaKey;
 import io.weir.node.quotas.decide.QuotaLedger;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Scheduler;
 import io.weir.policy.api.testkit.Seeds;
@@ -235,7 +236,7 @@ final class QuotaSimulationTest {
         private final class Member implements QuotaCredit.Counts {
             final int number;
             long run = ++serial;
-            final QuotaLedger ledger = new QuotaLedger(run);
+            final QuotaLedger ledger = new QuotaLedger(run, NodeClock.SYSTEM::isMissed);
             final QuotaAccount account =
                     new QuotaAccount(1, requests * cost + cost - 1, cost, false, Long.MAX_VALUE / 2, "~quota");
             long applied = -1;

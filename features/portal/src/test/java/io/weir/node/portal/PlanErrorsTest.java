@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
@@ -45,7 +46,11 @@ class PlanErrorsTest {
     void theDetailEndsWithWhatThePortalOffers(String match, String login, String plans, String end) {
         try (TestIssuer issuer = TestIssuer.start();
                 TestGateway gateway = TestGateway.start(
-                        AuthFakes.asking(new OutboundCalls(), ref -> new byte[32], Revocations.NONE, Runnable::run),
+                        AuthFakes.asking(
+                                new OutboundCalls(new TestClock()),
+                                ref -> new byte[32],
+                                Revocations.NONE,
+                                Runnable::run),
                         DOCUMENT.formatted(issuer.issuer(), login, match, plans, Sha256.hex("k")));
                 WireClient client = gateway.client()) {
             client.send("GET /b HTTP/1.1\r\nHost: api.test:81\r\nX-Key: k\r\n\r\n");

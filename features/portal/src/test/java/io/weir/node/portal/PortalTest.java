@@ -27,6 +27,7 @@ import io.weir.node.telemetry.LogReader;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestConsumers;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
@@ -152,7 +153,7 @@ class PortalTest {
                     () -> 1);
             gateways.add(TestGateway.start(
                     ports -> AuthFakes.asking(
-                                    new OutboundCalls(),
+                                    new OutboundCalls(new TestClock()),
                                     ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                                     Revocations.NONE,
                                     ForkJoinPool.commonPool())

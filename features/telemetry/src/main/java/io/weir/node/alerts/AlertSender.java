@@ -15,6 +15,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Daemons;
 import io.weir.node.support.Failures;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.AlertsReport;
 import jakarta.mail.Address;
@@ -44,7 +45,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
@@ -61,6 +61,7 @@ public final class AlertSender {
     private static final int MAX_PARTLY_SENT = 1_000;
 
     private final HttpCalls http;
+    private final NodeClock clock;
     private final Secrets secrets;
     private final Optional<String> adminUrl;
 
@@ -72,7 +73,8 @@ public final class AlertSender {
     private final Executor threads = task -> Daemons.start("weir-alerts-send", task);
 
     /** @param adminUrl where people reach the admin API, without a slash at its end; for links to the dashboard */
-    public AlertSender(HttpCalls http, Secrets secrets, Optional<String> adminUrl) {
+    public AlertSender(HttpCalls http, Secrets secrets, Optional<String> adminUrl, NodeClock clock) {
+        this.clock = clock;
         this.adminUrl = adminUrl;
         this.http = http;
         this.secrets = secrets;
@@ -102,8 +104,7 @@ public final class AlertSender {
 
     /** Completes with the reason of the failure, which has no secrets, or with the empty text. */
     CompletableFuture<String> send(Alert rule, Notice notice, Duration timeout) {
-        return CompletableFuture.supplyAsync(() -> attempt(rule, notice), threads)
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        return clock.orTimeout(CompletableFuture.supplyAsync(() -> attempt(rule, notice), threads), timeout)
                 .exceptionally(AlertSender::reason);
     }
 

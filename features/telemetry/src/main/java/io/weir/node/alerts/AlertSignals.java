@@ -5,6 +5,7 @@ import io.weir.config.model.Alert.Condition;
 import io.weir.config.model.Alert.Scope;
 import io.weir.node.errors.ClusterErrors.Denials;
 import io.weir.node.health.HealthService.EndpointHealth;
+import io.weir.node.support.NodeClock;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.usage.SpendReports;
@@ -16,7 +17,6 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,7 @@ public final class AlertSignals {
     private final Supplier<List<EndpointHealth>> endpoints;
     private final Supplier<Map<String, Double>> daysLeft;
     private final Supplier<CompletionStage<List<StatusReport.Finding>>> storage;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final Map<Period, Cached> cache = new HashMap<>();
     private List<StatusReport.Finding> storageProblems = List.of();
     private Instant storageRead = Instant.MIN;
@@ -64,7 +64,7 @@ public final class AlertSignals {
             Supplier<List<EndpointHealth>> endpoints,
             Supplier<Map<String, Double>> daysLeft,
             Supplier<CompletionStage<List<StatusReport.Finding>>> storage,
-            InstantSource clock) {
+            NodeClock clock) {
         this.usage = usage;
         this.spending = spending;
         this.limited = limited;
@@ -228,9 +228,7 @@ public final class AlertSignals {
                 .toPlainString();
     }
 
-    private static <T> T await(CompletionStage<T> result) {
-        return result.toCompletableFuture()
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .join();
+    private <T> T await(CompletionStage<T> result) {
+        return clock.orTimeout(result, Duration.ofSeconds(TIMEOUT_SECONDS)).join();
     }
 }

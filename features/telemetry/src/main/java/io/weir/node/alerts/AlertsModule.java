@@ -17,10 +17,9 @@ import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +40,8 @@ public final class AlertsModule implements NodeModule {
                 new AlertSender(
                         node.get(HttpCalls.class),
                         node.localSecrets(),
-                        node.settings().admin().url()));
+                        node.settings().admin().url(),
+                        node.clock()));
         node.checkRevisions(node.provide(Notifier.class, notifier));
     }
 
@@ -56,7 +56,7 @@ public final class AlertsModule implements NodeModule {
                 node.get(HealthService.class)::endpoints,
                 node.get(NodeCertificates.class)::daysLeft,
                 node.get(StorageProblems.class)::read,
-                InstantSource.system());
+                node.clock());
         ClusterAlerts alerts = node.provide(
                 ClusterAlerts.class,
                 new ClusterAlerts(
@@ -66,14 +66,15 @@ public final class AlertsModule implements NodeModule {
                                 node.get(ConfigService.class), node.membership().view()),
                         signals::read,
                         notifier.sender,
-                        InstantSource.system()));
+                        node.clock()));
         Runnable rulesChanged = alerts.start();
         node.snapshots().onActivate(snapshot -> rulesChanged.run());
         node.membership().onEnd(alerts::close);
-        node.handOver("errors", () -> errors.handOver()
-                .thenCombine(alerts.handOver(), (missing, done) -> true)
-                .toCompletableFuture()
-                .completeOnTimeout(false, 4, TimeUnit.SECONDS));
+        node.handOver("errors", () -> node.clock()
+                .completeOnTimeout(
+                        errors.handOver().thenCombine(alerts.handOver(), (missing, done) -> true),
+                        false,
+                        Duration.ofSeconds(4)));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.RecordFiles;
 import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
@@ -116,7 +117,7 @@ class AlertRulesTest {
                         () -> Map.of("shop", 10.0, "api", 80.0),
                         () -> CompletableFuture.completedFuture(List.of(new StatusReport.Finding(
                                 "warning", "node", "gw-2", "found damage: sessions is damaged", "", ""))),
-                        NOW::get)
+                        new TestClock(NOW::get))
                 .read(TestErrors.rule(when, "[]" + more));
     }
 

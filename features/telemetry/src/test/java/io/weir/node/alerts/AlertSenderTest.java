@@ -10,6 +10,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestErrors;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -37,9 +38,10 @@ class AlertSenderTest {
 
     private AlertSender sender() {
         return new AlertSender(
-                new OutboundCalls(),
+                new OutboundCalls(new TestClock()),
                 new LocalSecrets(Path.of("."), environment),
-                Optional.of("https://weir.example.com"));
+                Optional.of("https://weir.example.com"),
+                new TestClock());
     }
 
     private String send(String to) {

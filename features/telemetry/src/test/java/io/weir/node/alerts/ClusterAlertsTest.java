@@ -6,6 +6,7 @@ import io.weir.config.model.Alert;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.MemoryEntries;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestErrors;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.http.Octets;
@@ -46,7 +47,10 @@ class ClusterAlertsTest {
         for (String name : List.of("a", "b", "c", "edge")) {
             calls.put(name, first.join(name));
             AlertSender sender = new AlertSender(
-                    call -> receive(name, call), ref -> Octets.ascii("http://127.0.0.1/hook"), Optional.empty());
+                    call -> receive(name, call),
+                    ref -> Octets.ascii("http://127.0.0.1/hook"),
+                    Optional.empty(),
+                    new TestClock());
             nodes.put(
                     name,
                     new ClusterAlerts(

@@ -32,7 +32,7 @@ public final class TestErrors {
             new LocalCalls("node-1"),
             () -> new ClusterAlerts.Rules(1, true, List.of()),
             rule -> new AlertSignals.Reading(false, ""),
-            new AlertSender(new OutboundCalls(), ref -> new byte[0], Optional.empty()),
+            new AlertSender(new OutboundCalls(new TestClock()), ref -> new byte[0], Optional.empty(), new TestClock()),
             InstantSource.system());
 
     private TestErrors() {}

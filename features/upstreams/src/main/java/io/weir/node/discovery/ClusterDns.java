@@ -2,6 +2,7 @@ package io.weir.node.discovery;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.HostResolver;
@@ -173,8 +174,12 @@ public final class ClusterDns implements HostResolver {
 
     @Override
     public void prefetch(Collection<String> names) {
-        CompletableFuture.allOf(names.stream().map(name -> follow(name).first).toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, PREFETCH_MILLIS, TimeUnit.MILLISECONDS)
+        NodeScope.clock(system)
+                .completeOnTimeout(
+                        CompletableFuture.allOf(
+                                names.stream().map(name -> follow(name).first).toArray(CompletableFuture[]::new)),
+                        null,
+                        Duration.ofMillis(PREFETCH_MILLIS))
                 .join();
     }
 

@@ -8,6 +8,7 @@ import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Placement;
 import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Services;
+import io.weir.node.cluster.SystemActors;
 import io.weir.node.control.session.PartitionEnvelope;
 import io.weir.node.sessions.SessionAgent.OwnedSessions;
 import io.weir.node.sessions.SessionPartition.SessionPartitionCommand;
@@ -46,7 +47,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -327,12 +327,12 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             loop.execute(() -> then.accept(endpoint));
             return;
         }
-        CompletionStage<SessionMessage.Assigned> reply = AskPattern.ask(
+        CompletionStage<SessionMessage.Assigned> reply = SystemActors.ask(
+                system,
                 owners,
                 (ActorRef<SessionMessage.Assigned> replyTo) -> new PartitionEnvelope(
                         session.partition(), new SessionMessage.Assign(upstream, key, wanted, lost, idle, replyTo)),
-                withTrips(OWNER_BOUND),
-                system.scheduler());
+                withTrips(OWNER_BOUND));
         boolean unknown = lost == null && cache.peek(session, System.nanoTime()) == null;
         var proposal = new SessionMessage.Session(upstream, key, wanted, idle);
         (unknown ? orCopy(reply, session, proposal) : reply).whenComplete((assigned, failure) -> {
@@ -377,7 +377,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 });
             }
         });
-        return first.orTimeout(withTrips(MAX_WAIT).toMillis(), TimeUnit.MILLISECONDS);
+        return calls.clock().orTimeout(first, withTrips(MAX_WAIT));
     }
 
     /** Falls back to the local cache, or else keeps the proposal there. */

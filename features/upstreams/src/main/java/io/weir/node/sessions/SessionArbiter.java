@@ -1,6 +1,8 @@
 package io.weir.node.sessions;
 
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.SystemActors;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage.Assigned;
 import io.weir.protocol.cluster.SessionMessage.Session;
@@ -8,11 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.Member;
 
 /**
@@ -44,7 +44,7 @@ final class SessionArbiter {
         }
         CompletableFuture<String> chosen = new CompletableFuture<>();
         askInOrder(cores, proposal, chosen);
-        return chosen.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return NodeScope.clock(system).orTimeout(chosen, TIMEOUT);
     }
 
     /** Gives each core node a copy of a choice, in place of the owner. */
@@ -58,18 +58,18 @@ final class SessionArbiter {
             return;
         }
         propose(cores.get(0), proposal).thenAccept(assigned -> chosen.complete(assigned.endpoint()));
-        system.scheduler()
-                .scheduleOnce(
+        Runnable cancel = NodeScope.clock(system)
+                .onDeadline(
                         NEXT_CORE_AFTER.plus(roundTrip.get()),
-                        () -> askInOrder(cores.subList(1, cores.size()), proposal, chosen),
-                        system.executionContext());
+                        () -> askInOrder(cores.subList(1, cores.size()), proposal, chosen));
+        chosen.whenComplete((endpoint, failure) -> cancel.run());
     }
 
     private CompletionStage<Assigned> propose(ActorRef<SessionDeskMessage> core, Session session) {
-        return AskPattern.ask(
+        return SystemActors.ask(
+                system,
                 core,
                 replyTo -> new SessionDeskMessage.Lookup(session.upstream(), session.key(), session, replyTo),
-                TIMEOUT,
-                system.scheduler());
+                TIMEOUT);
     }
 }

@@ -228,10 +228,11 @@ final class SessionCopies {
                                 if (newest(replies).isPresent()) {
                                     enough.complete(null);
                                 }
-                                enough.completeOnTimeout(
-                                        null, STRAGGLER_MILLIS + roundTrip().toMillis(), TimeUnit.MILLISECONDS);
+                                calls.clock()
+                                        .completeOnTimeout(
+                                                enough, null, roundTrip().plusMillis(STRAGGLER_MILLIS));
                             } else if (reply.copy() != null) {
-                                enough.completeOnTimeout(null, MAJORITY_MILLIS, TimeUnit.MILLISECONDS);
+                                calls.clock().completeOnTimeout(enough, null, Duration.ofMillis(MAJORITY_MILLIS));
                             }
                             return reply;
                         }))

@@ -1,5 +1,6 @@
 package io.weir.node.sessions;
 
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.sessions.SessionAgent.OwnedSessions;
 import io.weir.node.sessions.SessionPartition.SessionPartitionCommand.Own;
 import io.weir.node.sessions.decide.SessionTable;
@@ -28,7 +29,6 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.StashBuffer;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The owner of one session partition. It confirms an assignment once another node has a copy, so that it survives any single
@@ -57,7 +57,6 @@ final class SessionPartition {
     private final SessionTable table = new SessionTable();
 
     private final StashBuffer<SessionPartitionCommand> waiting;
-    private final TimerScheduler<SessionPartitionCommand> timers;
     private final ActorRef<SessionMessage> self;
     /** By address, because a node replies with another actor than the one that edge nodes are reached by. */
     private final Set<Address> recalling = new HashSet<>();
@@ -75,9 +74,7 @@ final class SessionPartition {
             SessionArbiter arbiter,
             Supplier<SessionNodes> agents,
             ActorContext<SessionPartitionCommand> context,
-            TimerScheduler<SessionPartitionCommand> timers,
             StashBuffer<SessionPartitionCommand> waiting) {
-        this.timers = timers;
         this.self = context.messageAdapter(SessionMessage.class, SessionPartitionCommand.Wire::new);
         this.partition = partition;
         this.owned = owned;
@@ -98,9 +95,8 @@ final class SessionPartition {
             Supplier<SessionNodes> agents) {
         return Behaviors.withStash(
                 MAX_WAITING,
-                stash -> Behaviors.setup(context -> Behaviors.withTimers(timers -> new SessionPartition(
-                                partition, owned, copies, arbiter, agents, context, timers, stash)
-                        .start())));
+                stash -> Behaviors.setup(context ->
+                        new SessionPartition(partition, owned, copies, arbiter, agents, context, stash).start()));
     }
 
     private Behavior<SessionPartitionCommand> start() {
@@ -110,8 +106,15 @@ final class SessionPartition {
             recalling.add(agent.path().address());
             agent.tell(new SessionDeskMessage.Recall(partition, self));
         });
-        timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND.plus(copies.roundTrip()));
+        onDeadline(RECALL_BOUND, Own.RECALL_OVER);
         return recalling();
+    }
+
+    /** Sends the message to this actor when the time and a round trip have passed. Returns what cancels that. */
+    private Runnable onDeadline(Duration after, SessionPartitionCommand message) {
+        ActorRef<SessionPartitionCommand> actor = context.getSelf();
+        return NodeScope.clock(context.getSystem())
+                .onDeadline(after.plus(copies.roundTrip()), () -> actor.tell(message));
     }
 
     private Behavior<SessionPartitionCommand> recalling() {
@@ -160,7 +163,8 @@ final class SessionPartition {
             adopt(late);
         } else if (message instanceof SessionMessage.Remembered remembered) {
             PendingReply pending = pendingReplies.computeIfPresent(
-                    remembered.number(), (number, before) -> new PendingReply(before.send(), before.missing() - 1));
+                    remembered.number(),
+                    (number, before) -> new PendingReply(before.send(), before.missing() - 1, before.cancelDeadline()));
             if (pending != null && pending.missing() == 0) {
                 return reply(remembered.number());
             }
@@ -224,11 +228,8 @@ final class SessionPartition {
                 held.needsReplication() ? replicate(sessionOf(key, held, assign.idleMillis()), held.outdated()) : 0;
         if (others > 0) {
             // One copy survives a crash. A session that moves must change wherever it is cached.
-            pendingReplies.put(sequence, new PendingReply(reply, assign.lost() == null ? 1 : others));
-            timers.startSingleTimer(
-                    sequence,
-                    new SessionPartitionCommand.NotRemembered(sequence),
-                    REMEMBER_BOUND.plus(copies.roundTrip()));
+            Runnable cancel = onDeadline(REMEMBER_BOUND, new SessionPartitionCommand.NotRemembered(sequence));
+            pendingReplies.put(sequence, new PendingReply(reply, assign.lost() == null ? 1 : others, cancel));
         } else {
             reply.run();
         }
@@ -250,7 +251,7 @@ final class SessionPartition {
     private Behavior<SessionPartitionCommand> reply(long number) {
         PendingReply reply = pendingReplies.remove(number);
         if (reply != null) {
-            timers.cancel(number);
+            reply.cancelDeadline().run();
             reply.send().run();
         }
         return Behaviors.same();
@@ -287,7 +288,7 @@ final class SessionPartition {
     }
 
     /** @param missing the copies that are still to be confirmed */
-    private record PendingReply(Runnable send, int missing) {}
+    private record PendingReply(Runnable send, int missing, Runnable cancelDeadline) {}
 
     /** The protocol of a session partition. */
     sealed interface SessionPartitionCommand {

@@ -20,6 +20,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.Secret;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Filter.Outcome;
@@ -58,8 +59,13 @@ final class RenewedSessionTest {
     private static final HttpCalls NOBODY = call -> CompletableFuture.failedFuture(new IOException("nobody"));
 
     private final AtomicLong seconds = new AtomicLong(1_000_000);
-    private final IdentityProviders providers =
-            new IdentityProviders(NOBODY, SECRETS, Secret.of(1), Runnable::run, AuthFakes.NO_ENDS, new TokenClock() {
+    private final IdentityProviders providers = new IdentityProviders(
+            NOBODY,
+            SECRETS,
+            Secret.of(1),
+            Runnable::run,
+            AuthFakes.NO_ENDS,
+            new TokenClock() {
                 @Override
                 public long nanos() {
                     return seconds.get() * 1_000_000_000;
@@ -69,7 +75,8 @@ final class RenewedSessionTest {
                 public long seconds() {
                     return seconds.get();
                 }
-            });
+            },
+            new TestClock());
 
     private AuthenticateFilter filter() {
         CompilerPorts plain = FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE);

@@ -59,6 +59,11 @@ public final class LinkState {
         /** Whether the process of this member is known to be gone. */
         boolean hasEnded(String core);
 
+        /** Whether silence counts as a failure, this long after its limit. */
+        default boolean isMissed(long overdueNanos) {
+            return true;
+        }
+
         /** Whether this node is starting, and short of CPU. */
         boolean isStarved();
 
@@ -160,7 +165,7 @@ public final class LinkState {
         }
         restAnnounced = isResting();
         heartbeat();
-        if (home != null && now - viewNanos > ISOLATED_NANOS) {
+        if (home != null && exceeds(now - viewNanos, ISOLATED_NANOS)) {
             home = null;
             version = 0;
             effects.isolated();
@@ -177,7 +182,14 @@ public final class LinkState {
     /** A change of the home is costly, so one that is only slow is kept. */
     private boolean needsHome(long now) {
         long extra = joined ? patience.extraNanos(now) : FIRST_VIEW_NANOS;
-        return chosen == null || now - chosenNanos > SEARCH_NANOS + (effects.hasEnded(chosen) ? 0 : extra);
+        return chosen == null
+                || (effects.hasEnded(chosen)
+                        ? now - chosenNanos > SEARCH_NANOS
+                        : exceeds(now - chosenNanos, SEARCH_NANOS + extra));
+    }
+
+    private boolean exceeds(long silentNanos, long limitNanos) {
+        return silentNanos > limitNanos && effects.isMissed(silentNanos - limitNanos);
     }
 
     private List<String> nearerHomes() {

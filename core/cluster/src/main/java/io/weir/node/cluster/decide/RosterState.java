@@ -78,6 +78,11 @@ public final class RosterState {
         /** Whether the process of the node is known to be gone. */
         boolean hasEnded(Node edge);
 
+        /** Whether silence counts as a failure, this long after its limit. */
+        default boolean isMissed(long overdueNanos) {
+            return true;
+        }
+
         /** Finds out whether the port of the node is closed. */
         void probe(Node edge, Consumer<Boolean> ended);
 
@@ -353,14 +358,14 @@ public final class RosterState {
 
     private void check(Entry entry, long silentNanos, long extraNanos) {
         Node edge = entry.edge;
-        boolean overdue = silentNanos > REMOVE_NANOS + 2 * extraNanos;
+        boolean overdue = exceeds(silentNanos, REMOVE_NANOS + 2 * extraNanos);
         // Without a majority it stays as unreachable, because it may have a home that this node does not know of.
         if (overdue && cores.majority) {
             effects.cutOff(edge);
             replace(entry, Optional.empty());
             return;
         }
-        if (silentNanos > UNREACHABLE_NANOS + extraNanos && edge.reachable()) {
+        if (edge.reachable() && exceeds(silentNanos, UNREACHABLE_NANOS + extraNanos)) {
             Node silent = new Node(edge.address(), edge.uid(), edge.roles(), edge.status(), false);
             replace(entry, Optional.of(new Entry(silent, entry.home, entry.registration, entry.stay)));
         }
@@ -372,6 +377,10 @@ public final class RosterState {
                 }
             });
         }
+    }
+
+    private boolean exceeds(long silentNanos, long limitNanos) {
+        return silentNanos > limitNanos && effects.isMissed(silentNanos - limitNanos);
     }
 
     /** Does nothing if the edge node has registered again meanwhile. */

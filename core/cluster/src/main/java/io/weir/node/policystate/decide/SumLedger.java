@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * A node's side of all shared sums. The log has three counts for each: what nodes have <b>taken</b>, which it keeps below the ceiling, what
@@ -54,6 +55,7 @@ public final class SumLedger {
     private final Set<SumAccount> pending = new LinkedHashSet<>();
     private List<Item> writing = List.of();
     private final Deque<Waiter> byAge = new ArrayDeque<>();
+    private final LongPredicate isMissed;
     private Map<String, Held> held = Map.of();
     private boolean resting;
     private int members;
@@ -61,6 +63,11 @@ public final class SumLedger {
     private long sweptNanos;
     private boolean hadStanding;
     private boolean stopping;
+
+    /** @param isMissed whether a wait counts as failed, this many nanoseconds after its deadline */
+    public SumLedger(LongPredicate isMissed) {
+        this.isMissed = isMissed;
+    }
 
     public enum Count {
         TAKEN,
@@ -255,7 +262,9 @@ public final class SumLedger {
     public void tick(long nowNanos, long nowMillis, boolean connected) {
         collect();
         while (!byAge.isEmpty()
-                && (!connected || byAge.element().decided || nowNanos - byAge.element().sinceNanos >= maxWaitNanos)) {
+                && (!connected
+                        || byAge.element().decided
+                        || isMissed.test(nowNanos - byAge.element().sinceNanos - maxWaitNanos))) {
             byAge.remove().decide(Decision.UNKNOWN);
         }
         if (Math.abs(nowNanos - sweptNanos) >= HOLD_NANOS / 10) {

@@ -2,6 +2,7 @@ package io.weir.node.policystate.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.support.NodeClock;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -13,7 +14,7 @@ class StandingSumTest {
     private static final SumKey KEY = new SumKey(1, 2, 3);
     private static final SumTerms STANDING = new SumTerms("p", 0.1);
 
-    private final SumLedger ledger = new SumLedger();
+    private final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed);
     private final List<SumLedger.Decision> decisions = new ArrayList<>();
     private final List<SumKey> recalls = new ArrayList<>();
     private final Map<SumLedger.Count, Long> counts = new EnumMap<>(SumLedger.Count.class);

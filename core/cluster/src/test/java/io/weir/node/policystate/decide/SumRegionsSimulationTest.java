@@ -2,6 +2,7 @@ package io.weir.node.policystate.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.testkit.RegionLinks;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Scheduler;
@@ -179,7 +180,7 @@ class SumRegionsSimulationTest {
         }
 
         private final class Node {
-            final SumLedger ledger = new SumLedger();
+            final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed);
             final int region;
             long tickNanos = Long.MAX_VALUE;
             boolean crashed;

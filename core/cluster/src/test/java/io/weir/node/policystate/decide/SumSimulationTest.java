@@ -2,6 +2,7 @@ package io.weir.node.policystate.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
@@ -27,7 +28,11 @@ class SumSimulationTest {
         final SplittableRandom random;
         final boolean faults;
         final long[] counts = new long[3];
-        final SumLedger[] nodes = {new SumLedger(), new SumLedger(), new SumLedger()};
+        final SumLedger[] nodes = {
+            new SumLedger(NodeClock.SYSTEM::isMissed),
+            new SumLedger(NodeClock.SYSTEM::isMissed),
+            new SumLedger(NodeClock.SYSTEM::isMissed)
+        };
         final NavigableMap<Long, List<Runnable>> events = new TreeMap<>();
         long now = MILLIS;
         long spent;
@@ -60,7 +65,7 @@ class SumSimulationTest {
 
         void tick() {
             if (faults && clients > 0 && random.nextInt(200) == 0) {
-                nodes[random.nextInt(nodes.length)] = new SumLedger();
+                nodes[random.nextInt(nodes.length)] = new SumLedger(NodeClock.SYSTEM::isMissed);
             }
             for (SumLedger node : nodes) {
                 node.tick(now, 0, true);

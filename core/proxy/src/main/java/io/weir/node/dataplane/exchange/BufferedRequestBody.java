@@ -238,7 +238,7 @@ final class BufferedRequestBody implements RequestBody {
             case NO_ROOM -> exchange.respondWithProblem(DataPlaneProblems.TOO_MANY_BODIES);
             case MALFORMED -> exchange.respondWithProblem(DataPlaneProblems.BAD_BODY);
             case WHOLE, MESSAGE -> {
-                client.setDeadline(System.nanoTime() + Exchange.AWAIT_NANOS);
+                exchange.awaitDecision(0);
                 exchange.continueWith(exchange.bodyReader().ended() ? collector.finish() : collector.pause());
             }
         }

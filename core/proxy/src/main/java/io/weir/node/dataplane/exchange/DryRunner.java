@@ -43,6 +43,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -51,7 +52,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +101,8 @@ public final class DryRunner {
                         own,
                         picker,
                         record -> current().ended(record),
-                        endpoint -> {}),
+                        endpoint -> {},
+                        like.clock()),
                 new UpstreamPools.ConnectionLimits(),
                 Certificates.NONE,
                 Integer.MAX_VALUE);
@@ -128,8 +129,9 @@ public final class DryRunner {
         }
         Run run = new Run(request, certificate, listener.get(), ListenerState.Settings.of(listener.get(), null, null));
         traffic.loop().events().execute(run::start);
-        return run.result
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        return traffic.loop()
+                .clock()
+                .orTimeout(run.result, Duration.ofSeconds(TIMEOUT_SECONDS))
                 .whenCompleteAsync(
                         (report, failure) -> run.release(), traffic.loop().events())
                 .join();

@@ -60,9 +60,15 @@ public final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final int FIRST_BUFFER = 1024;
     private static final int HEAD_PART = 2048;
-    static final long AWAIT_NANOS = 5_000_000_000L;
+    private static final long AWAIT_NANOS = 5_000_000_000L;
     private static final long MAX_DRAINED = 64 * 1024;
     private static final byte[] NOTHING = {};
+
+    /** Whether the deadline of {@link Phase#AWAIT} is the gateway's own, and not a timeout of the route. */
+    private boolean awaitsDecision;
+
+    /** On the node's clock. */
+    private long decisionDueNanos;
 
     /** Managed by {@link IdentifiedExchanges}. */
     @Nullable
@@ -284,7 +290,7 @@ public final class Exchange {
         enter(Phase.AWAIT);
         progress.awaited = true;
         // The guard ends the wait sooner.
-        client().setDeadline(record.startNanos + StalenessGuard.MAX_HELD_IN_REGION_NANOS + AWAIT_NANOS);
+        awaitDecision(StalenessGuard.MAX_HELD_IN_REGION_NANOS);
         loop.snapshots()
                 .freshness()
                 .await(record.startNanos, loop.events(), current -> continueWith(() -> onSnapshot(terms, current)));
@@ -439,6 +445,7 @@ public final class Exchange {
                 route().overrides().timeouts(context.upstream().model()).total().toNanos();
         long end = Math.min(call.deadline(), total == 0 ? Long.MAX_VALUE : record.startNanos + total);
         if (phase == Phase.AWAIT && end != Long.MAX_VALUE) {
+            awaitsDecision = false;
             client().setDeadline(end);
         }
         return false;
@@ -455,9 +462,16 @@ public final class Exchange {
             sendContinue();
             client().resume();
         } else {
-            client().setDeadline(System.nanoTime() + AWAIT_NANOS + context.extraWaitNanos);
+            awaitDecision(context.extraWaitNanos);
         }
         context.extraWaitNanos = 0;
+    }
+
+    /** Limits the wait for a policy. */
+    void awaitDecision(long extraNanos) {
+        awaitsDecision = true;
+        decisionDueNanos = loop.clock().nanos() + AWAIT_NANOS + extraNanos;
+        client().setDeadline(loop.clock().nextCheck(decisionDueNanos));
     }
 
     void continueWith(Runnable then) {
@@ -802,6 +816,12 @@ public final class Exchange {
                 }
             }
             case AWAIT -> {
+                if (awaitsDecision
+                        && !held.isAwaited()
+                        && !loop.clock().isMissed(loop.clock().nanos() - decisionDueNanos)) {
+                    client().setDeadline(loop.clock().nextCheck(decisionDueNanos));
+                    return;
+                }
                 if (context.plugin != null && !held.isAwaited()) {
                     context.plugin.timedOut(context);
                 }

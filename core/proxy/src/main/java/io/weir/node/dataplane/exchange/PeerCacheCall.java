@@ -8,6 +8,7 @@ import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.PeerPlan;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Res
     private final long headNanos;
     private final PeerReplyListener response;
     private @Nullable UpstreamStream stream;
+    private long dueNanos;
     private boolean responding;
     private boolean over;
 
@@ -39,11 +41,18 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Res
     }
 
     private void waitFor(long nanos) {
-        traffic.loop().timer().set(this, System.nanoTime() + nanos);
+        NodeClock clock = traffic.loop().clock();
+        dueNanos = clock.nanos() + nanos;
+        traffic.loop().timer().set(this, clock.nextCheck(dueNanos));
     }
 
     @Override
     protected void onDeadline(long nowNanos) {
+        NodeClock clock = traffic.loop().clock();
+        if (!clock.isMissed(clock.nanos() - dueNanos)) {
+            traffic.loop().timer().set(this, clock.nextCheck(dueNanos));
+            return;
+        }
         if (responding && response.onSilence()) {
             waitFor(SILENCE_NANOS);
             return;

@@ -11,6 +11,7 @@ import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.support.LogThrottle;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.http.value.HttpDate;
 import java.lang.management.ManagementFactory;
@@ -39,6 +40,7 @@ public final class LoopContext {
     private static final PeriodicWork TICKS = PeriodicWork.of("event-loop-timeouts");
 
     private final int index;
+    private final NodeClock clock;
     private final EventLoop events;
     private final Sockets sockets;
     private volatile Snapshots snapshots;
@@ -68,7 +70,9 @@ public final class LoopContext {
             Snapshots snapshots,
             BalancingPicker picker,
             TrafficRecorder recorder,
-            Consumer<EndpointStatus> ejected) {
+            Consumer<EndpointStatus> ejected,
+            NodeClock clock) {
+        this.clock = clock;
         this.index = index;
         this.events = events;
         this.sockets = sockets;
@@ -156,6 +160,10 @@ public final class LoopContext {
     public boolean admitsHandshake() {
         long now = System.nanoTime();
         return !shedder.isAlert() || shedder.admitsHandshake(now, lag(now));
+    }
+
+    public NodeClock clock() {
+        return clock;
     }
 
     public int index() {

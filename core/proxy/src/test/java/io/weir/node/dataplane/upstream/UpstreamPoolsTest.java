@@ -15,6 +15,7 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestUpstream;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,8 @@ class UpstreamPoolsTest {
                         new Snapshots(),
                         new EndpointPickers(FakePorts.PLAIN_COOKIES, "").forLoop(0),
                         record -> {},
-                        endpoint -> {}),
+                        endpoint -> {},
+                        new TestClock()),
                 limits);
     }
 }

@@ -4,9 +4,11 @@ import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.signature.decide.ReplayCache;
 import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Services;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
@@ -38,7 +40,8 @@ final class ReplayAgent {
     private static final Duration LOOK_AT_TIME = Duration.ofMillis(50);
     private static final Duration FORGET = Duration.ofSeconds(5);
 
-    private final ReplayCache marks = new ReplayCache(seconds(), MAX_MARKS);
+    private final ReplayCache marks;
+    private final NodeClock clock;
     private final Map<Long, Open> ballots = new HashMap<>();
     private final Deque<Open> byAge = new ArrayDeque<>();
     private final ActorRef<ReplayMessage> self;
@@ -59,6 +62,8 @@ final class ReplayAgent {
         this.remembered = remembered;
         self = context.messageAdapter(ReplayMessage.class, ReplayCommand.Wire::new);
         system = context.getSystem();
+        clock = NodeScope.clock(system);
+        marks = new ReplayCache(seconds(), MAX_MARKS);
         voteTimer = Periodic.onDemand(context, "replay-votes", LOOK_AT_TIME, ReplayCommand.Own.LOOK_AT_TIME);
         markTimer = Periodic.onDemand(context, "replay-marks", FORGET, ReplayCommand.Own.FORGET);
         voteTimer.wake();
@@ -113,8 +118,8 @@ final class ReplayAgent {
         }
     }
 
-    private static long seconds() {
-        return System.currentTimeMillis() / 1000;
+    private long seconds() {
+        return clock.millis() / 1000;
     }
 
     private Behavior<ReplayCommand> ask(ReplayCommand.Show show) {
@@ -132,7 +137,7 @@ final class ReplayAgent {
         // The members of a region that has started alone are no majority of the cluster.
         int cores = members.cores().size() * (members.isCutOffRegion() ? 2 : 1);
         ReplayVote ballot = new ReplayVote(cores, askOthers(members, question) + (members.isCore() ? 1 : 0));
-        Open open = new Open(number, ballot, System.nanoTime(), show);
+        Open open = new Open(number, ballot, clock.nanos(), show);
         ballots.put(number, open);
         byAge.add(open);
         voteTimer.wake();
@@ -218,10 +223,10 @@ final class ReplayAgent {
         // TCP sends a lost packet again after about two round trips.
         long longestWaitNanos = RoundTrips.get(system).extend(longestWait, 4).toNanos();
         awaitMembership();
-        long now = System.nanoTime();
+        long now = clock.nanos();
         for (Open oldest = byAge.peek(); oldest != null; oldest = byAge.peek()) {
             boolean ended = !ballots.containsKey(oldest.number());
-            if (!ended && now - oldest.begunNanos() < longestWaitNanos) {
+            if (!ended && !clock.isMissed(now - oldest.begunNanos() - longestWaitNanos)) {
                 break;
             }
             byAge.remove();

@@ -19,6 +19,7 @@ import io.weir.node.state.SecretText;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
@@ -56,6 +57,7 @@ public final class IdentityProviders {
     private final Sealer sealing;
     private final SessionRevoker ends;
     private final TokenClock clock;
+    private final NodeClock deadlines;
     private final BoundedWork work;
     private final ProviderClient providerCalls;
     private final KeyFetches fetches;
@@ -77,12 +79,20 @@ public final class IdentityProviders {
     private record Validated(Credential credential, @Nullable Object source) {}
 
     /** @param workers where signatures are checked and files read; may block */
-    public IdentityProviders(HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends) {
-        this(calls, secrets, sealing, workers, ends, TokenClock.SYSTEM);
+    public IdentityProviders(
+            HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends, NodeClock clock) {
+        this(calls, secrets, sealing, workers, ends, TokenClock.of(clock), clock);
     }
 
     IdentityProviders(
-            HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends, TokenClock clock) {
+            HttpCalls calls,
+            Secrets secrets,
+            Sealer sealing,
+            Executor workers,
+            SessionRevoker ends,
+            TokenClock clock,
+            NodeClock deadlines) {
+        this.deadlines = deadlines;
         this.ends = ends;
         this.secrets = secrets;
         this.sealing = sealing;
@@ -169,7 +179,7 @@ public final class IdentityProviders {
                     MAX_LOGOUT_AGE_SECONDS,
                     "");
             JwtVerifier logoutTokens = JwtVerifier.ofIssuer(source, logout, work, clock);
-            return new LoginFlow(oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, clock);
+            return new LoginFlow(oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, clock, deadlines);
         });
     }
 

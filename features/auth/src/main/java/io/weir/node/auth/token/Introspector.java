@@ -119,7 +119,7 @@ final class Introspector implements TokenValidator {
         activeCalls.incrementAndGet();
         try {
             calls.within(context)
-                    .post(
+                    .postWithin(
                             policy.endpoint(),
                             Map.of(
                                     "token",

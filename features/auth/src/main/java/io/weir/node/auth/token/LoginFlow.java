@@ -9,10 +9,12 @@ import io.weir.node.auth.token.LoginTicket.LoginStates;
 import io.weir.node.auth.token.SessionRefresh.RefreshResult;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.CallContext;
+import io.weir.node.support.NodeClock;
 import io.weir.protocol.hash.Sha256;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -96,6 +98,7 @@ public final class LoginFlow {
     }
 
     private final Credential.Oidc policy;
+    private final NodeClock deadlines;
     private final KeySource source;
     private final Sealer sealing;
     private final TokenClock clock;
@@ -115,7 +118,9 @@ public final class LoginFlow {
             ProviderClient calls,
             Sealer sealing,
             SessionRevoker ends,
-            TokenClock clock) {
+            TokenClock clock,
+            NodeClock deadlines) {
+        this.deadlines = deadlines;
         this.policy = policy;
         this.source = source;
         this.sealing = sealing;
@@ -175,17 +180,19 @@ public final class LoginFlow {
     public CompletionStage<Boolean> end(SessionToken session, String by) {
         Instant forget =
                 Instant.ofEpochSecond(session.started()).plus(policy.session().lifetime());
-        return ends.end(session.id(), forget, by)
-                .handle((done, failure) -> {
-                    if (failure != null || !done) {
-                        LOG.warn("a session at {} was ended, but not on all nodes", policy.issuer());
-                        return false;
-                    }
-                    return true;
-                })
-                .toCompletableFuture()
-                .copy()
-                .completeOnTimeout(false, REVOCATION_WAIT_SECONDS, TimeUnit.SECONDS);
+        return deadlines.completeOnTimeout(
+                ends.end(session.id(), forget, by)
+                        .handle((done, failure) -> {
+                            if (failure != null || !done) {
+                                LOG.warn("a session at {} was ended, but not on all nodes", policy.issuer());
+                                return false;
+                            }
+                            return true;
+                        })
+                        .toCompletableFuture()
+                        .copy(),
+                false,
+                Duration.ofSeconds(REVOCATION_WAIT_SECONDS));
     }
 
     /**

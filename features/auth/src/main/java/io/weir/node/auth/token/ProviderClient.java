@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -85,6 +86,22 @@ final class ProviderClient {
     /** Posts a form, as {@code client} (RFC 6749 §2.3.1). */
     CompletionStage<HttpCalls.Reply> post(
             URI uri, Map<String, String> form, Client client, Optional<SecretRef> trust, Duration timeout) {
+        return post(uri, form, client, trust, timeout, call -> call);
+    }
+
+    /** The same, with a timeout that the user has set. */
+    CompletionStage<HttpCalls.Reply> postWithin(
+            URI uri, Map<String, String> form, Client client, Optional<SecretRef> trust, Duration timeout) {
+        return post(uri, form, client, trust, timeout, HttpCalls.Call::withConfiguredTimeout);
+    }
+
+    private CompletionStage<HttpCalls.Reply> post(
+            URI uri,
+            Map<String, String> form,
+            Client client,
+            Optional<SecretRef> trust,
+            Duration timeout,
+            UnaryOperator<HttpCalls.Call> mark) {
         return trusted(trust)
                 .thenCombine(secret(client.secret), (those, secret) -> {
                     Map<String, String> fields = new HashMap<>(FORM_HEADERS);
@@ -97,6 +114,7 @@ final class ProviderClient {
                     return new HttpCalls.Call(
                             "POST", uri, fields, body.getBytes(StandardCharsets.US_ASCII), timeout, MAX_BYTES, those);
                 })
+                .thenApply(mark)
                 .thenCompose(calls::send)
                 .thenApply(reply -> requireOk(uri, reply));
     }

@@ -1,18 +1,22 @@
 package io.weir.node.auth.token;
 
+import io.weir.node.support.NodeClock;
+
 /** A source of monotonic and wall-clock time. */
 interface TokenClock {
-    TokenClock SYSTEM = new TokenClock() {
-        @Override
-        public long nanos() {
-            return System.nanoTime();
-        }
+    static TokenClock of(NodeClock clock) {
+        return new TokenClock() {
+            @Override
+            public long nanos() {
+                return clock.nanos();
+            }
 
-        @Override
-        public long seconds() {
-            return System.currentTimeMillis() / 1000;
-        }
-    };
+            @Override
+            public long seconds() {
+                return clock.millis() / 1000;
+            }
+        };
+    }
 
     /** Monotonic. */
     long nanos();

@@ -11,6 +11,7 @@ import io.weir.node.admin.FakeNode;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.SwitchedRevocations;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestIssuer;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -54,7 +55,7 @@ class AdminLoginsTest {
 
             @Override
             public long seconds() {
-                return TokenClock.SYSTEM.seconds() + aheadSeconds.get();
+                return System.currentTimeMillis() / 1000 + aheadSeconds.get();
             }
         };
         NodeSettings.AdminOidc oidc = new NodeSettings.AdminOidc(
@@ -69,12 +70,13 @@ class AdminLoginsTest {
                         TestIssuer.CLIENT, Optional.of(Path.of("secret")), List.of("email"), Duration.ofHours(8))));
         Executor workers = ForkJoinPool.commonPool();
         IdentityProviders providers = new IdentityProviders(
-                new OutboundCalls(),
+                new OutboundCalls(new TestClock()),
                 ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                 Secret.of(1),
                 workers,
                 revocations,
-                clock);
+                clock,
+                new TestClock());
         AdminLogins logins = providers.adminLogins(oidc, revocations, workers);
         on.issuer = logins.besides(OidcAdminRoles.of(oidc, providers, revocations, workers));
         on.provide(LoginResource.class, new LoginResource(Optional.of(logins)));

@@ -15,6 +15,7 @@ import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
@@ -66,7 +67,7 @@ class RefreshedSessionsTest {
     }
 
     private TestGateway gateway(String session, String more, String policy) {
-        HttpCalls calls = new OutboundCalls();
+        HttpCalls calls = new OutboundCalls(new TestClock());
         Secrets secrets = ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8);
         TokenClock clock = new TokenClock() {
             @Override
@@ -99,7 +100,13 @@ class RefreshedSessionsTest {
                                     .with(
                                             IdentityProviders.class,
                                             new IdentityProviders(
-                                                    calls, secrets, Secret.of(1), workers, revocations, clock)));
+                                                    calls,
+                                                    secrets,
+                                                    Secret.of(1),
+                                                    workers,
+                                                    revocations,
+                                                    clock,
+                                                    new TestClock())));
                 },
                 Documents.to(backend)
                         .route("policies: [in]")

@@ -12,6 +12,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
+import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class AcmeClientTest {
                 new AcmeAccounts(new MemoryVault(), secrets),
                 new NoChallenges(),
                 secrets,
-                new OutboundCalls(),
+                new OutboundCalls(new TestClock()),
                 new AcmeClient.Timeouts(Duration.ofMillis(100), patience));
         try {
             client.order(terms, Optional.empty());

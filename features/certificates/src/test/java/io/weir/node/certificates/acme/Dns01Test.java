@@ -14,6 +14,7 @@ import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -145,7 +146,7 @@ class Dns01Test {
                 new AcmeAccounts(new MemoryVault(), secrets),
                 new NoChallenges(),
                 secrets,
-                new OutboundCalls(),
+                new OutboundCalls(new TestClock()),
                 AcmeClient.Timeouts.DEFAULT);
         byte[] chain = client.order(terms(hosts, dns), Optional.empty()).chain().getBytes(StandardCharsets.US_ASCII);
         return ((X509Certificate)
@@ -181,7 +182,9 @@ class Dns01Test {
     @Test
     void aWebhookWritesTheRecords() throws Exception {
         try (DnsRecords zone = new DnsRecords(
-                        terms("example.test", nameServer("KEY")).dns().orElseThrow(), secrets, new OutboundCalls());
+                        terms("example.test", nameServer("KEY")).dns().orElseThrow(),
+                        secrets,
+                        new OutboundCalls(new TestClock()));
                 TestBackend webhook = TestBackend.answering(request -> {
                     try {
                         JsonNode record = new ObjectMapper().readTree(request.body());

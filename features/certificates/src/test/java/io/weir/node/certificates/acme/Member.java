@@ -17,6 +17,7 @@ import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.Secret;
+import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Await;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -47,7 +48,8 @@ record Member(
         List<Runnable> listeners = new CopyOnWriteArrayList<>();
         AcmeOrders orders = AcmeOrders.start(
                 system,
-                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, new OutboundCalls(), clock),
+                new AcmeOrders.Ports(
+                        vault, kept, challenges, certificates, secrets, new OutboundCalls(new TestClock()), clock),
                 live::get,
                 listener -> {
                     listeners.add(listener);

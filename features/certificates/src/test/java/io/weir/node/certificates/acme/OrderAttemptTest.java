@@ -17,6 +17,7 @@ import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +57,7 @@ final class OrderAttemptTest {
                 new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
-                new OutboundCalls(),
+                new OutboundCalls(new TestClock()),
                 new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
     }
 

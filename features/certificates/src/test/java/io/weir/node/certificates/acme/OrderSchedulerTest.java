@@ -16,6 +16,7 @@ import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;
+import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +90,7 @@ final class OrderSchedulerTest {
                 new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
-                new OutboundCalls(),
+                new OutboundCalls(new TestClock()),
                 new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
         InstantSource clock = InstantSource.system();
         OrderAttempt run = new OrderAttempt(

@@ -154,7 +154,8 @@ final class Gate implements Slot {
         if (queue.size() <= room()) {
             withinQueueNanos = nowNanos;
         } else if (nowNanos - rejectUntilNanos < 0
-                || nowNanos - withinQueueNanos >= GRACE_NANOS + 2 * table.inbox.roundTripNanos) {
+                || table.inbox.isMissed.test(
+                        nowNanos - withinQueueNanos - GRACE_NANOS - 2 * table.inbox.roundTripNanos)) {
             rejectUntilNanos = nowNanos + REJECTING_NANOS;
             while (queue.size() > room()) {
                 queue.removeLast().reject(Verdict.QUEUE_FULL);

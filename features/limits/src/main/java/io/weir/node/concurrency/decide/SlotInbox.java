@@ -2,6 +2,7 @@ package io.weir.node.concurrency.decide;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongPredicate;
 
 /** What the event loops and the {@link SlotNode} of a node share. Thread-safe, without locks. */
 public final class SlotInbox {
@@ -16,10 +17,14 @@ public final class SlotInbox {
     /** The longest to any other member. Control side only. */
     long roundTripNanos;
 
+    /** Whether a wait counts as failed, this many nanoseconds after its deadline. */
+    final LongPredicate isMissed;
+
     private final Runnable wake;
 
     /** @param wake causes a {@link SlotNode#step} */
-    public SlotInbox(Runnable wake) {
+    public SlotInbox(Runnable wake, LongPredicate isMissed) {
+        this.isMissed = isMissed;
         this.wake = wake;
     }
 

@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,7 @@ public final class QuotaLedger {
     public final QuotaRefunds refunds = new QuotaRefunds();
 
     private final FloorPin pin = new FloorPin();
+    private final LongPredicate isMissed;
 
     /** Earlier runs of this process whose credit the log may still have. */
     private final Set<Long> formerRuns = new HashSet<>();
@@ -192,8 +194,12 @@ public final class QuotaLedger {
         }
     }
 
-    /** @param run the incarnation of this node */
-    public QuotaLedger(long run) {
+    /**
+     * @param run the incarnation of this node
+     * @param isMissed whether a wait counts as failed, this many nanoseconds after its deadline
+     */
+    public QuotaLedger(long run, LongPredicate isMissed) {
+        this.isMissed = isMissed;
         this.run = run;
         nextRun = run;
     }
@@ -388,7 +394,7 @@ public final class QuotaLedger {
     public boolean isStuck(long nowNanos) {
         return isolated && isStretched()
                 || failures >= MAX_FAILURES
-                || step != null && nowNanos - stepNanos >= maxWaitNanos();
+                || step != null && isMissed.test(nowNanos - stepNanos - maxWaitNanos());
     }
 
     /** Whether the rest of the key's quota is the credit of nodes that do not report. They may be cut off, and not yet unreachable. */
@@ -425,7 +431,7 @@ public final class QuotaLedger {
         refunds.drain();
         credit.drain(unreported);
         for (Waiter waiter : List.copyOf(waiters)) {
-            boolean late = nowNanos - waiter.sinceNanos >= maxWaitNanos(waiter);
+            boolean late = isMissed.test(nowNanos - waiter.sinceNanos - maxWaitNanos(waiter));
             if (late && isReserved(waiter, nowNanos)) {
                 waiters.remove(waiter);
                 waiter.callback.accept(QuotaCredit.DENIED);

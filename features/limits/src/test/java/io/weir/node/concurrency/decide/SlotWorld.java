@@ -4,6 +4,7 @@ import io.weir.config.model.Concurrency;
 import io.weir.config.model.Importance;
 import io.weir.node.concurrency.decide.SlotRequest.Verdict;
 import io.weir.node.state.decide.Slot;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.testkit.Scheduler;
 import io.weir.protocol.cluster.SlotMessage;
 import java.util.ArrayDeque;
@@ -54,7 +55,7 @@ final class SlotWorld {
         final int index;
         final long offset = random.nextLong();
         final double clockRate = 0.99 + 0.02 * random.nextDouble();
-        final SlotInbox inbox = new SlotInbox(() -> wakeAfter(0.05));
+        final SlotInbox inbox = new SlotInbox(() -> wakeAfter(0.05), NodeClock.SYSTEM::isMissed);
         final GateTable table = new GateTable("upstream/app", inbox);
         final SlotNode logic;
         final Set<Request> inFlight = new HashSet<>();
