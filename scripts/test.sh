@@ -57,7 +57,7 @@ run_classes() {
     shift
     prepare_tests
     # shellcheck disable=SC2086
-    compile_tests target $modules -- -Dweir.specs.phase=none -am -pl "$(echo $modules suite | tr ' ' ,)" && suite "$@"
+    maven_for_tests target -am -pl "$(echo $modules suite | tr ' ' ,)" && find_class_path $modules suite && suite "$@"
 }
 
 prepare_tests() {
@@ -70,20 +70,18 @@ prepare_tests() {
     make_scratch
 }
 
-# compile_tests FOLDER MODULE... -- MAVEN-ARGUMENT...: sets $class_path to that of these modules' tests. FOLDER is where Maven builds.
-compile_tests() {
+# maven_for_tests FOLDER ARGUMENT...: builds into that folder of each module, and writes the class path of its tests there.
+maven_for_tests() {
     built=$1
     shift
-    folders=
-    while [ "$1" != -- ]; do
-        folders="$folders $1/$built"
-        shift
-    done
-    shift
-    maven_steps "$root/target/compile.log" "$@" test-compile dependency:build-classpath "-Dmdep.outputFile=$built/test.classpath" || return 1
-    class_path=$(for folder in $folders "suite/$built"; do
-        printf '%s\n' "$root/$folder/test-classes" "$root/$folder/classes"
-        tr : '\n' <"$folder/test.classpath"
+    maven_steps "$root/target/compile.log" -Dweir.specs.phase=none "$@" test-compile dependency:build-classpath "-Dmdep.outputFile=$built/test.classpath"
+}
+
+# find_class_path MODULE...: sets $class_path to that of their tests.
+find_class_path() {
+    class_path=$(for module; do
+        printf '%s\n' "$root/$module/$built/test-classes" "$root/$module/$built/classes"
+        tr : '\n' <"$module/$built/test.classpath"
         echo
     done | awk 'NF && !seen[$0]++' | paste -s -d : -)
 }
@@ -98,7 +96,8 @@ suite() {
 # run_in_node CLASS [FLAG]: for the runs that take too long for a suite. Its output goes to target/run.log.
 run_in_node() {
     prepare_tests
-    compile_tests target node -- -Dweir.specs.phase=none || exit 2
+    maven_for_tests target || exit 2
+    find_class_path node suite
     property=${2:-}
     suite "$1" >target/run.log 2>&1
 }
@@ -283,14 +282,24 @@ step() {
     [ $result = passed ]
 }
 
-# The node's class path comes first, because it has the versions of the distribution.
+# all_modules: those that have sources, but for the suite. The node comes first, because it has the libraries of the distribution.
+all_modules() {
+    echo node */src core/*/src features/*/src | sed 's:suite/src::; s: node/src::; s:/src::g'
+}
+
 compile_with_linters() {
+    # The exports are those that the formatter needs too. This JVM runs for minutes, so it gets the optimizing compiler.
     # shellcheck disable=SC2046
-    compile_tests target/lint node $(echo */src/test core/*/src/test features/*/src/test | sed 's:/src/test::g') -- -Plint
+    maven_for_tests target/lint -q -Plint &&
+        "$java" $(cat .mvn/jvm.config) -XX:TieredStopAtLevel=4 -Xms2g -Xmn1g -Xmx3g -cp "$(cat suite/target/lint/main.classpath)" \
+            suite/src/test/java/io/weir/suite/LintingCompiler.java $(all_modules) suite &&
+        maven -q -Plint -am -pl features/limits -Dweir.specs.phase=test-compile test-compile &&
+        find_class_path $(all_modules) &&
+        class_path=$class_path:$root/suite/target/lint/test-classes
 }
 
 check_format() {
-    maven -q -T 1C spotless:check
+    MAVEN_OPTS="-XX:TieredStopAtLevel=4 -Xms1g ${MAVEN_OPTS:-}" maven -q -T 1C spotless:check
 }
 
 check_site() {
@@ -315,7 +324,7 @@ run_all_tests() {
     prepare_tests
     steps=
     status=0
-    step "compile and lint" 2 compile_with_linters || status=2
+    step "compile and lint" 4 compile_with_linters || status=2
     [ $status != 0 ] || step format 1 check_format || status=1
     [ $status = 2 ] || [ -n "$without" ] || step site 0 check_site || status=1
     [ $status = 2 ] || step tests 0 run_suite $without || status=1

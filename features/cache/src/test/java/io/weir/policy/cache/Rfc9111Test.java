@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code docs/dev/rfc9111.md} says which rule is held by which row of the tables of cache tests: all of them, and none that is not there. */
 final class Rfc9111Test {
     private static final RulesPage PAGE = new RulesPage(Repository.path("docs/dev/rfc9111.md"));
-    private static final Path TABLES = Path.of("src/test/java/io/weir/policy/cache");
+    private static final Path TABLES = Repository.path("features/cache/src/test/java/io/weir/policy/cache");
     /** The last column of a row: a section, of this RFC where it does not say, and what is tested. */
     private static final Pattern RULE = Pattern.compile("(?:(RFC \\d+ )§|§)([\\d.]+) (\\S.*)");
 

@@ -7,6 +7,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Geo;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
+import io.weir.node.testkit.Repository;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.ParsedRequest;
@@ -35,7 +36,7 @@ final class GeoFileTest {
     Path folder;
 
     private static byte[] published(String name) throws IOException {
-        return Files.readAllBytes(Path.of("src/test/resources/mmdb", name + ".mmdb"));
+        return Files.readAllBytes(Repository.path("features/geo/src/test/resources/mmdb/" + name + ".mmdb"));
     }
 
     private GeoFile open(byte[] content, DataSource.Purpose purpose) throws IOException {
