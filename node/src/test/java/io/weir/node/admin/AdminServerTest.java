@@ -14,6 +14,7 @@ import io.weir.node.health.FakeHealth;
 import io.weir.node.limits.FakeLimits;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -83,7 +84,7 @@ class AdminServerTest {
 
     @AfterEach
     void stopServer() throws Exception {
-        server.stop().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        server.stop().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     @ParameterizedTest(name = "{0} {1} -> {2}")

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("process")
@@ -54,7 +53,6 @@ final class DataDirectoryTest {
     }
 
     @Test
-    @Timeout(300)
     void belongsToOneProcessUntilItEndsHoweverThatIs() throws Exception {
         try (JvmChild first = node("first.log")) {
             awaitReady(first);

@@ -6,6 +6,7 @@ import io.weir.node.testkit.ExampleBackend;
 import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.Tour;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,7 +70,7 @@ class GrpcJsonExampleTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as(command).isTrue();
+        assertThat(process.waitFor(Await.SECONDS, TimeUnit.SECONDS)).as(command).isTrue();
         return Files.readString(output, StandardCharsets.UTF_8);
     }
 }

@@ -30,8 +30,7 @@ final class IsolationScenario {
             consumers: [ { name: client, api-keys: [{ sha256: "@KEY@" }] } ]
             """;
 
-    private final HttpClient client =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
+    private final HttpClient client = HttpClient.newHttpClient();
 
     /** The others of node 0 freeze, then those of node 1 crash: one cluster shows both settings. */
     void run(ProcessCluster cluster) {
@@ -55,7 +54,7 @@ final class IsolationScenario {
     private HttpResponse<String> get(int port, String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .header("X-Api-Key", KEY)
-                .timeout(Duration.ofSeconds(10))
+                .timeout(Duration.ofSeconds(Await.SECONDS))
                 .build();
         try {
             return client.send(request, BodyHandlers.ofString());

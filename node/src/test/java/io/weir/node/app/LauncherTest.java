@@ -501,7 +501,7 @@ class LauncherTest {
         builder.environment().remove("WEIR_JAVA_OPTS");
         builder.environment().putAll(environment);
         Process process = builder.start();
-        assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(Await.SECONDS, TimeUnit.SECONDS)).isTrue();
         return new Outcome(process.exitValue(), Files.readString(output));
     }
 }

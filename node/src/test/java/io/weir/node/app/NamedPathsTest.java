@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,7 +49,6 @@ final class NamedPathsTest {
     }
 
     @ParameterizedTest
-    @Timeout(120)
     @CsvSource({
         "weir.admin.token-file,         ''",
         "weir.admin.tls.certificate,    " + ADMIN_TLS,

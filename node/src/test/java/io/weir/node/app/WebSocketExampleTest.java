@@ -7,6 +7,7 @@ import io.weir.node.testkit.ExampleBackend;
 import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -58,15 +59,15 @@ class WebSocketExampleTest {
                         return CompletableFuture.completedFuture(null);
                     }
                 })
-                .get(20, TimeUnit.SECONDS);
+                .get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
     void whatIsSaidInTheChatIsSaidBack() throws Exception {
         CompletableFuture<String> said = new CompletableFuture<>();
         WebSocket chat = open(said, "/chat", "http://localhost:8080");
-        chat.sendText("hello", true).get(20, TimeUnit.SECONDS);
-        assertThat(said.get(20, TimeUnit.SECONDS)).isEqualTo("hello");
+        chat.sendText("hello", true).get(Await.SECONDS, TimeUnit.SECONDS);
+        assertThat(said.get(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo("hello");
         chat.abort();
     }
 

@@ -10,13 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 class WeirNodeTest {
     @Test
-    @Timeout(120)
     void aNodeThatIsAskedToEndBeforeItHasBegunEnds(@TempDir Path folder) throws Exception {
         List<String> sets = List.of("weir.node.data-dir=" + folder, "weir.admin.port=0");
         NodeProcess node = new NodeProcess(

@@ -197,7 +197,7 @@ final class ClusterPeersTest {
                 .purges
                 .purge(purge)
                 .toCompletableFuture()
-                .get(20, TimeUnit.SECONDS);
+                .get(Await.SECONDS, TimeUnit.SECONDS);
         for (Node node : nodes) {
             if (purge.kind() != Purge.Kind.URL && purged.spread().applied().size() >= nodes.size()) {
                 node.floor = round;

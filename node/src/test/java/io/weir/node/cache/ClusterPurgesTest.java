@@ -52,7 +52,7 @@ class ClusterPurgesTest {
     }
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(20, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class PurgeReaders implements AutoCloseable {
     private static final long PAUSE_NANOS = Scale.of(20_000_000, 2_000_000);
 
     /** An answer that never comes is a failure; one that waits for a machine that stands still is none. */
-    private static final int TIMEOUT_MILLIS = 90_000;
+    private static final int TIMEOUT_MILLIS = Await.MILLIS;
 
     private final NodeCluster cluster;
     private final VersionedOrigin origin;

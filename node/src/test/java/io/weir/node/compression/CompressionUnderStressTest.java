@@ -173,7 +173,7 @@ final class CompressionUnderStressTest {
             List<String> command = new ArrayList<>(List.of("curl", "-sS", "--compressed", version));
             command.addAll(List.of("-H", "Accept-Encoding: " + coding, "-D", "" + head, "-o", "" + body, url));
             Process curl = new ProcessBuilder(command).inheritIO().start();
-            assertThat(curl.waitFor(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(curl.waitFor(Await.SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(curl.exitValue()).isZero();
             assertThat(Files.readString(head).toLowerCase(Locale.ROOT)).contains("content-encoding: " + coding);
             assertThat(Files.readString(body, StandardCharsets.ISO_8859_1)).isEqualTo(text);

@@ -180,9 +180,9 @@ final class StreamedRequestsTest {
                 WireClient client = gateway.client()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Type: " + type + "\r\n" + CHUNKED);
             client.send(chunk(first.replace("NL", "\n")));
-            assertThat(seen.poll(20, TimeUnit.SECONDS)).isEqualTo("[{\"a\":\"1\"}");
+            assertThat(seen.poll(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo("[{\"a\":\"1\"}");
             client.send(chunk(second.replace("NL", "\n")));
-            assertThat(seen.poll(20, TimeUnit.SECONDS)).isEqualTo(",{\"a\":\"2\"}");
+            assertThat(seen.poll(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo(",{\"a\":\"2\"}");
             client.send("0\r\n\r\n");
             assertThat(client.answer().body()).isEqualTo("done");
             assertThat(seen.poll()).isEqualTo("]");
@@ -211,7 +211,7 @@ final class StreamedRequestsTest {
             Message response = down.ask(gateway, Message.of("POST /", bomb(), "content-encoding", "gzip"));
             assertThat(response.start()).isEqualTo("413");
             assertThat(response.body()).contains("body-too-large");
-            assertThat(end.poll(20, TimeUnit.SECONDS)).isEqualTo("cut");
+            assertThat(end.poll(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo("cut");
             Await.until(() -> "nothing is under way", () -> gateway.inFlight() == 0);
         }
     }

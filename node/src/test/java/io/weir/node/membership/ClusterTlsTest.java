@@ -104,7 +104,7 @@ class ClusterTlsTest {
                 .contains("certificate");
         assertThat(hangUp(node, context(ours(), "second", ours()))).as("a node").doesNotContain("certificate");
         try (Socket socket = new Socket(InetAddress.getByName("127.0.0.1"), port(node))) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(Await.MILLIS);
             socket.getOutputStream().write("AKKA\1\0\0\0".getBytes(StandardCharsets.ISO_8859_1));
             byte[] reply = socket.getInputStream().readNBytes(1);
             assertThat(reply).as("an alert, or the end: never a word of Artery").isIn(new byte[] {21}, new byte[0]);
@@ -230,7 +230,7 @@ class ClusterTlsTest {
     private static String answer(Membership node, SSLContext context, byte[] words) throws Exception {
         try (SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getByName("127.0.0.1"), port(node))) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(Await.MILLIS);
             socket.startHandshake();
             socket.getOutputStream().write(words);
             return "end " + socket.getInputStream().read();
@@ -265,7 +265,7 @@ class ClusterTlsTest {
 
     private Membership join(String name, Optional<NodeSettings.ClusterTls> tls, int seed) throws Exception {
         Membership membership = start(name, tls, seed);
-        membership.whenUp().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        membership.whenUp().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         return membership;
     }
 

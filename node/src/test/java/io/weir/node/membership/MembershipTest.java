@@ -167,7 +167,7 @@ class MembershipTest {
             memberWhileDraining.complete(second.view().up());
             return CompletableFuture.completedFuture(Done.getInstance());
         });
-        second.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        second.leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
 
         assertThat(memberWhileDraining).isCompletedWithValue(true);
         Await.until(() -> "the first is alone: " + first.view().members(), () -> names(first)
@@ -182,7 +182,7 @@ class MembershipTest {
                 Membership.start(settings, new DurableDataAge(now.minus(Duration.ofDays(30)), Optional.empty()));
         started.add(first);
         first.join(settings);
-        first.whenUp().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        first.whenUp().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         Membership second =
                 join(settings("second", Profile.STATIC, 0, List.of(new HostPort("127.0.0.1", port(first)))));
         assertThat(second.hasOutdated(new DurableDataAge(now, Optional.of(now.minus(Duration.ofDays(20))))))
@@ -206,7 +206,7 @@ class MembershipTest {
         }
         awaitEverywhere(nodes, "node-0", "node-1", "node-2");
 
-        nodes.remove(0).leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        nodes.remove(0).leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         awaitEverywhere(nodes, "node-1", "node-2");
         nodes.add(join(settings("node-0", Profile.STATIC, seeds.get(0).port(), seeds)));
         awaitEverywhere(nodes, "node-0", "node-1", "node-2");
@@ -252,7 +252,7 @@ class MembershipTest {
                 """;
         ServiceKey<String> service = ServiceKey.create(String.class, "service");
         Membership first = join(settings("first", Profile.LOCAL, 0, List.of()));
-        flag(first).updateCores(Flag::switchOn).toCompletableFuture().get(30, TimeUnit.SECONDS);
+        flag(first).updateCores(Flag::switchOn).toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         Services.register(
                 first.system(), service, first.system().systemActorOf(Behaviors.ignore(), "service", Props.empty()));
 
@@ -277,10 +277,10 @@ class MembershipTest {
         pekko =
                 "pekko.cluster.weir.replicators = [/system/ddataReplicator, /system/clusterReceptionist/replicator, /system/moved]";
         Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
-        flag(only).local().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        flag(only).local().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
 
         try (Logged logged = Logged.of(PrivateActors.class.getName())) {
-            PrivateActors.checkPaths(only.system(), true).toCompletableFuture().get(60, TimeUnit.SECONDS);
+            PrivateActors.checkPaths(only.system(), true).toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
 
             assertThat(logged.lines())
                     .singleElement()
@@ -377,7 +377,7 @@ class MembershipTest {
         List<CompletableFuture<Done>> left =
                 nodes.stream().map(node -> node.leave().toCompletableFuture()).toList();
         for (CompletableFuture<Done> one : left) {
-            one.get(60, TimeUnit.SECONDS);
+            one.get(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -406,7 +406,7 @@ class MembershipTest {
     void aTaskThatNeverEndsDoesNotKeepTheNode() throws Exception {
         Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
         only.beforeLeaving("stuck", CompletableFuture::new);
-        only.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        only.leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         assertThat(only.whenEnded()).succeedsWithin(Duration.ofSeconds(10));
     }
 
@@ -432,7 +432,7 @@ class MembershipTest {
         Membership membership = Membership.start(settings);
         started.add(membership);
         membership.join(settings);
-        membership.whenUp().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        membership.whenUp().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         Await.until(() -> "the view follows", membership.view()::up);
         return membership;
     }

@@ -32,11 +32,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with real traffic. The first writes an access log, the second does not. */
-@Timeout(60)
 @Tag("wire")
 class LogResourceTest {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.policy.api.testkit.Await;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.Map;
 
 /** One connection to one node, one request after the other. It retries nothing: what fails is seen. */
 public final class KeepAliveClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int TIMEOUT_MILLIS = Await.MILLIS;
 
     private final Socket socket = new Socket();
     private final InputStream in;

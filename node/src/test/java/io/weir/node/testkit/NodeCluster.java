@@ -54,7 +54,6 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     private static final Duration READY = Duration.ofMinutes(3);
 
     private static final long POLL_MILLIS = 100;
-    private static final long RESPONSE_SECONDS = 90;
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final Path folder;
@@ -365,7 +364,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body) {
         var response = client.sendAsync(request, body);
         try {
-            return response.get(RESPONSE_SECONDS, TimeUnit.SECONDS);
+            return response.get(Await.SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             response.cancel(true);
             throw new UncheckedIOException(new IOException(request.toString(), e));

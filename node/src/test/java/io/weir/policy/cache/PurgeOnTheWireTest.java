@@ -171,7 +171,7 @@ final class PurgeOnTheWireTest {
                     Purged purged = purges.get(round % 3)
                             .purge(purge(round))
                             .toCompletableFuture()
-                            .get(20, TimeUnit.SECONDS);
+                            .get(Await.SECONDS, TimeUnit.SECONDS);
                     assertTrue(purged.spread().everywhere(), purged.toString());
                     for (WireClient client : clients) {
                         assertEquals(now, client.get(PATH).body(), "round " + round);

@@ -3,13 +3,10 @@ package io.weir.protocol.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Laws that every head obeys, good or bad. A seed that fails is in the message. */
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class HeadPropertiesTest {
     private static String heads(int seed) {
         RandomHeads random = new RandomHeads(seed);

@@ -8,6 +8,7 @@ import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.node.membership.GossipBursts;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +52,7 @@ class ControlPlaneConfigTest {
                         Duration.ofSeconds(10),
                         first.scheduler())
                 .toCompletableFuture()
-                .get(15, TimeUnit.SECONDS);
+                .get(Await.SECONDS, TimeUnit.SECONDS);
         assertThat(written).isInstanceOf(Replicator.UpdateSuccess.class);
         stop(first);
 
@@ -62,7 +63,7 @@ class ControlPlaneConfigTest {
                         Duration.ofSeconds(10),
                         second.scheduler())
                 .toCompletableFuture()
-                .get(15, TimeUnit.SECONDS);
+                .get(Await.SECONDS, TimeUnit.SECONDS);
         assertThat(read).isInstanceOf(Replicator.GetSuccess.class);
         assertThat(((Replicator.GetSuccess<Flag>) read).get(KEY).enabled()).isTrue();
         stop(second);
@@ -123,6 +124,6 @@ class ControlPlaneConfigTest {
     private static void stop(ActorSystem<Void> system) throws Exception {
         system.terminate();
         CompletionStage<?> ended = system.getWhenTerminated();
-        ended.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        ended.toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
     }
 }

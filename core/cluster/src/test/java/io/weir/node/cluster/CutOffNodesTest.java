@@ -36,7 +36,7 @@ final class CutOffNodesTest {
                 SharedEntries entries = SharedEntries.start(cluster.system(0), "test", changed -> {});
                 assertThat(entries.put("id", "text")
                                 .toCompletableFuture()
-                                .get(20, TimeUnit.SECONDS)
+                                .get(Await.SECONDS, TimeUnit.SECONDS)
                                 .missing())
                         .contains(name);
                 assertThat(CutOffNodes.get(cluster.system(0)).forget("another")).isFalse();
@@ -60,7 +60,7 @@ final class CutOffNodesTest {
         return CutOffNodes.get(cluster.system(node))
                 .names()
                 .toCompletableFuture()
-                .orTimeout(20, TimeUnit.SECONDS)
+                .orTimeout(Await.SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 }

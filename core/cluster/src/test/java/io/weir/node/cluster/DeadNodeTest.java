@@ -58,8 +58,8 @@ class DeadNodeTest {
             third.destroyForcibly();
             first.terminate();
             second.terminate();
-            first.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
-            second.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
+            first.getWhenTerminated().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
+            second.getWhenTerminated().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -62,7 +62,7 @@ class PortWatchTest {
 
     private ServerSocket listen() throws Exception {
         ServerSocket server = new ServerSocket(address.getPort(), 5, address.getAddress());
-        server.setSoTimeout(30_000);
+        server.setSoTimeout(Await.MILLIS);
         return server;
     }
 }

@@ -42,7 +42,7 @@ class ReadinessTest {
             membership.join(settings);
             Await.until(() -> "the node is ready", () -> status(server, "/health/ready") == 200);
         } finally {
-            membership.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+            membership.leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -72,7 +72,7 @@ class ReadinessTest {
             assertThat(status(server, "/health/live")).isEqualTo(503);
             assertThat(status(server, "/health/ready")).isEqualTo(503);
         } finally {
-            membership.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+            membership.leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -106,7 +106,7 @@ class ConfigControlTest {
                 .get(0)
                 .revisions()
                 .toCompletableFuture()
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(Await.SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 

@@ -227,6 +227,6 @@ class ClusterTokensTest {
     }
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -70,7 +70,8 @@ final class FilterChain implements CoreModule.CoreGateway {
     private NodeServices services;
 
     /** @param lasting the state of modules that outlives revisions */
-    FilterChain(GatewayConfig document, CompilerPorts ports, Map<Class<?>, Object> lasting) {
+    FilterChain(
+            GatewayConfig document, CompilerPorts ports, Map<Class<?>, Object> lasting, List<PolicyModule> modules) {
         this.document = document;
         this.ports = ports;
         this.lasting = lasting;
@@ -84,7 +85,7 @@ final class FilterChain implements CoreModule.CoreGateway {
         factories.anyRoute(
                 Stage.ENTITY_TAGS,
                 route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
-        PolicyModule.all().forEach(module -> module.addFilters(factories, this));
+        modules.forEach(module -> module.addFilters(factories, this));
         document.policies().forEach(policy -> factories.require(policy.getClass()));
         if (!document.webhooks().isEmpty()) {
             factories.require(Webhook.class);

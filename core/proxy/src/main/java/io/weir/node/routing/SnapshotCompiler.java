@@ -14,6 +14,7 @@ import io.weir.node.state.Snapshot.TcpPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.ServerNameTable;
 import io.weir.policy.api.Caches;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
@@ -50,7 +51,7 @@ public final class SnapshotCompiler {
     }
 
     private Snapshot compiled(long revision, String documentHash, GatewayConfig document) {
-        FilterChain chain = new FilterChain(document, ports, ofModules);
+        FilterChain chain = new FilterChain(document, ports, ofModules, PolicyModule.all());
         Map<String, UpstreamPlan> upstreams = upstreams(document, chain);
         RouteCompiler.CompiledRouting routing = new RouteCompiler(document, upstreams, chain).compile(previous.get());
         previous = new WeakReference<>(routing);

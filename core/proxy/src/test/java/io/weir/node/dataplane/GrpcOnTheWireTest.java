@@ -357,7 +357,7 @@ final class GrpcOnTheWireTest {
 
         String next() {
             try {
-                String one = all.poll(20, TimeUnit.SECONDS);
+                String one = all.poll(Await.SECONDS, TimeUnit.SECONDS);
                 return one == null ? "(nothing came)" : one;
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);

@@ -53,13 +53,6 @@ final class StagingTest {
         Await.until(() -> "port " + port + " is closed", () -> !accepts(port));
     }
 
-    @Test
-    void webhooksAreRejectedWithoutAFeatureThatCallsThem() {
-        assertThatThrownBy(() -> TestGateway.start(document("one", "public=0") + "webhooks: [{ name: list }]"))
-                .isInstanceOf(StagingException.class)
-                .hasMessage("the configuration needs Webhook, and no feature of this build of Weir has it");
-    }
-
     @EveryTransport
     void aListenerThatStaysKeepsItsConnectionsWhateverElseChanges(Transport transport) {
         try (TestGateway gateway = TestGateway.start(transport, document("one", "public=0"));

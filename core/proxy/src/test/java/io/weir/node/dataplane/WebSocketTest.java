@@ -76,14 +76,14 @@ final class WebSocketTest {
                             URI.create("ws://127.0.0.1:"
                                     + gateway.address("public").getPort() + "/chat"),
                             said)
-                    .get(20, TimeUnit.SECONDS);
-            socket.sendText("hello", true).get(20, TimeUnit.SECONDS);
-            assertThat(said.texts.poll(20, TimeUnit.SECONDS)).isEqualTo("hello");
+                    .get(Await.SECONDS, TimeUnit.SECONDS);
+            socket.sendText("hello", true).get(Await.SECONDS, TimeUnit.SECONDS);
+            assertThat(said.texts.poll(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo("hello");
             assertThat(gateway.tunnels()).isEqualTo(1);
             assertThat(gateway.inFlight()).isEqualTo(1);
             assertThat(gateway.ended()).isEmpty();
-            socket.sendClose(1000, "bye").get(20, TimeUnit.SECONDS);
-            assertThat(said.closed.get(20, TimeUnit.SECONDS)).isEqualTo(1000);
+            socket.sendClose(1000, "bye").get(Await.SECONDS, TimeUnit.SECONDS);
+            assertThat(said.closed.get(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo(1000);
             allIsOver(gateway, backend);
             EndedExchange ended = gateway.ended().get(0);
             assertThat(ended.status()).isEqualTo(101);

@@ -18,7 +18,7 @@ public interface FakeServices {
 
     static NodeServices addAll(NodeServices core) {
         NodeServices all = core;
-        for (FakeServices feature : ServiceLoader.load(FakeServices.class)) {
+        for (FakeServices feature : ServiceLoader.load(FakeServices.class, FakeServices.class.getClassLoader())) {
             all = feature.addTo(all);
         }
         return all;

@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -12,7 +13,7 @@ import javax.net.ssl.SSLSocket;
 
 /** A client that sends what it is told, byte for byte, and reads what comes. */
 public final class WireClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = Await.MILLIS;
 
     private final Socket socket;
     private final WireReader in;

@@ -111,7 +111,7 @@ final class DiskTierTest {
     }
 
     private static void end(DiskTier disk) {
-        disk.close().orTimeout(20, TimeUnit.SECONDS).join();
+        disk.close().orTimeout(Await.SECONDS, TimeUnit.SECONDS).join();
     }
 
     private DiskTier again(DiskTier disk) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.protocol.http.ParsedResponse;
@@ -249,7 +250,7 @@ final class MemoryTierTest {
         }
         int read = 0;
         for (Future<Integer> result : results) {
-            read += result.get(60, TimeUnit.SECONDS);
+            read += result.get(Await.SECONDS, TimeUnit.SECONDS);
         }
         threads.shutdown();
         assertTrue(read > 1_000, "something was found: " + read);

@@ -180,7 +180,7 @@ final class ClusterTicketKeysTest {
                         .getBytes(StandardCharsets.US_ASCII));
         client.getOutputStream().flush();
         String said = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(client.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(client.waitFor(Await.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(said).contains("hello");
         assertThat(Files.exists(session)).isTrue();
         return said;

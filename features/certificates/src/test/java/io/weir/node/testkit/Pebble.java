@@ -145,7 +145,7 @@ public final class Pebble implements AutoCloseable {
         HttpClient client =
                 HttpClient.newBuilder().sslContext(authority.trusting()).build();
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://localhost:" + ports.get(1) + "/roots/0"))
-                .timeout(Duration.ofSeconds(5))
+                .timeout(Duration.ofSeconds(Await.SECONDS))
                 .build();
         List<String> root = new ArrayList<>();
         Await.until(() -> "the ACME server answers: " + output(), () -> {

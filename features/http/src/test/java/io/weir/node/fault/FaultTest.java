@@ -9,6 +9,7 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -57,11 +58,11 @@ final class FaultTest {
                             .body())
                     .isEqualTo("ok");
             assertThat(backend.request().body()).isEqualTo("hi");
-            assertThat(logged.poll(30, TimeUnit.SECONDS)).isEqualTo("delay true");
+            assertThat(logged.poll(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo("delay true");
 
             gateway.change(config(backend, "delay: 50ms, abort: grpc-not-found"));
             assertThat(client.get("/").status()).isEqualTo(404);
-            assertThat(logged.poll(30, TimeUnit.SECONDS)).isEqualTo("delay,abort true");
+            assertThat(logged.poll(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo("delay,abort true");
         }
     }
 

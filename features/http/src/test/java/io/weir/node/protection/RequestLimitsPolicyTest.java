@@ -10,6 +10,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +99,7 @@ final class RequestLimitsPolicyTest {
                 WireClient client = gateway.client()) {
             client.send(request("POST", "/x", "Transfer-Encoding: chunked\r\n")).send(body);
             WireMessage response = client.answer();
-            assertThat(whole.get(10, TimeUnit.SECONDS)).isFalse();
+            assertThat(whole.get(Await.SECONDS, TimeUnit.SECONDS)).isFalse();
             assertThat(gateway.inFlight()).isZero();
             return response;
         }

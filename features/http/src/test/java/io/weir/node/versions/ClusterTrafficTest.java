@@ -7,6 +7,7 @@ import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.versions.TrafficService.NodeTraffic;
 import io.weir.node.versions.TrafficService.Traffic;
 import io.weir.node.versions.TrafficService.VersionCallers;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +53,7 @@ class ClusterTrafficTest {
     }
 
     private static Traffic traffic(ClusterTraffic of) throws Exception {
-        return of.traffic().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        return of.traffic().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

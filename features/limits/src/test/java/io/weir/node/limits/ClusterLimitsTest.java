@@ -270,7 +270,7 @@ class ClusterLimitsTest {
     private static String owner(ClusterLimits node, String key, Policy.RateLimit policy) {
         return node.limit(policy, bytes(key), key)
                 .toCompletableFuture()
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(Await.SECONDS, TimeUnit.SECONDS)
                 .join()
                 .owner();
     }

@@ -5,6 +5,7 @@ import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
+import io.weir.policy.api.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ final class Crowd implements AutoCloseable {
                 throw new AssertionError("decided twice");
             }
         });
-        return decided.orTimeout(10, TimeUnit.SECONDS).join();
+        return decided.orTimeout(Await.SECONDS, TimeUnit.SECONDS).join();
     }
 
     /** So far. */

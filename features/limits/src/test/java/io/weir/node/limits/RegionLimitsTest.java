@@ -95,6 +95,6 @@ class RegionLimitsTest {
     private boolean getsSlot(int node) {
         CompletableFuture<Boolean> admitted = new CompletableFuture<>();
         slots.get(node).acquire(Runnable::run, admitted::complete);
-        return admitted.orTimeout(30, TimeUnit.SECONDS).join();
+        return admitted.orTimeout(Await.SECONDS, TimeUnit.SECONDS).join();
     }
 }

@@ -26,12 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(60)
 @Tag("wire")
 class AccessLogTest {
     @TempDir
@@ -186,8 +184,8 @@ class AccessLogTest {
                     loop.exchangeEnded(new SampleExchange());
                 }
             }
-            udp.setSoTimeout(20_000);
-            tcp.setSoTimeout(20_000);
+            udp.setSoTimeout(Await.MILLIS);
+            tcp.setSoTimeout(Await.MILLIS);
             for (int i = 0; i < 2; i++) {
                 DatagramPacket packet = new DatagramPacket(new byte[500], 500);
                 udp.receive(packet);

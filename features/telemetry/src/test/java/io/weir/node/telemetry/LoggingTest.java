@@ -16,11 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In processes of their own: the form is chosen once in a process. */
-@Timeout(60)
 @Tag("process")
 class LoggingTest {
     @Test

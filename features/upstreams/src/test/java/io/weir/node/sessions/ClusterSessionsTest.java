@@ -473,7 +473,7 @@ class ClusterSessionsTest {
         for (int attempt = 0; attempt < 20 && node.cached("u", key) == null || attempt == 0; attempt++) {
             reply = new CompletableFuture<>();
             node.assign("u", key, proposed, lost, Runnable::run, reply::complete);
-            reply.orTimeout(10, TimeUnit.SECONDS).join();
+            reply.orTimeout(Await.SECONDS, TimeUnit.SECONDS).join();
         }
         return reply.join();
     }
@@ -483,7 +483,7 @@ class ClusterSessionsTest {
         for (int i = 0; i < SESSIONS; i++) {
             CompletableFuture<String> reply = new CompletableFuture<>();
             node.assign("u", "new" + i, proposed, null, Runnable::run, reply::complete);
-            replies.add(reply.orTimeout(10, TimeUnit.SECONDS));
+            replies.add(reply.orTimeout(Await.SECONDS, TimeUnit.SECONDS));
         }
         return replies.stream().map(CompletableFuture::join).toList();
     }
@@ -491,7 +491,7 @@ class ClusterSessionsTest {
     private static long count(ClusterSessions node) {
         return node.sessions("u", 10)
                 .toCompletableFuture()
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(Await.SECONDS, TimeUnit.SECONDS)
                 .join()
                 .count();
     }

@@ -64,6 +64,6 @@ class RegionSessionsTest {
     private static String assign(SessionService sessions, String key, String proposed, @Nullable String lost) {
         CompletableFuture<String> reply = new CompletableFuture<>();
         sessions.assign("u", key, proposed, lost, Runnable::run, reply::complete);
-        return reply.orTimeout(10, TimeUnit.SECONDS).join();
+        return reply.orTimeout(Await.SECONDS, TimeUnit.SECONDS).join();
     }
 }

@@ -12,13 +12,18 @@ import java.util.function.Supplier;
 
 /** Waiting on a condition, with a bound. */
 public final class Await {
-    private static final Duration BOUND = Duration.ofSeconds(90);
+    /** How long a test waits for anything. It only ends a test that hangs, so no slow machine may reach it. */
+    public static final int SECONDS = 120;
+
+    public static final int MILLIS = SECONDS * 1_000;
+
+    private static final Duration BOUND = Duration.ofSeconds(SECONDS);
     private static final long BRIEF_MILLIS = 5;
     private static final long MAX_PAUSE_MILLIS = 100;
 
     private Await() {}
 
-    /** Fails with {@code what} when the condition does not come true within 90 s: a machine may be busy with other things. */
+    /** Fails with {@code what} when the condition does not come true within {@link #SECONDS}. */
     public static void until(Supplier<String> what, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {

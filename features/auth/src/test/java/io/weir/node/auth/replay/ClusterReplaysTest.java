@@ -163,6 +163,6 @@ final class ClusterReplaysTest {
     }
 
     private static Seen answer(CompletableFuture<Seen> asked) {
-        return asked.orTimeout(10, TimeUnit.SECONDS).join();
+        return asked.orTimeout(Await.SECONDS, TimeUnit.SECONDS).join();
     }
 }
