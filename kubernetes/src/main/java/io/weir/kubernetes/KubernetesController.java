@@ -9,7 +9,6 @@ import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Settings;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,7 @@ public final class KubernetesController implements Controller {
         ApiClient api = ApiClient.connect(settings.kubeconfig());
         Reconciler reconciler = new Reconciler(api, host, settings(settings));
         Definitions definitions = new Definitions();
-        ReadFailures failures = new ReadFailures(InstantSource.system(), host::setProblem);
+        ReadFailures failures = new ReadFailures(host.clock(), host::setProblem);
         CountDownLatch listed = new CountDownLatch(Kind.values().length);
         List<Thread> threads = new ArrayList<>();
         threads.add(thread("definitions", new Reflector(api, Definitions.RESOURCE, definitions, failures)::run));

@@ -11,7 +11,6 @@ import io.weir.kubernetes.translate.Translation;
 import io.weir.kubernetes.translate.Translator;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,7 +51,7 @@ final class Reconciler {
         this.host = host;
         translator = new Translator(settings);
         pods = new PodTracker(host);
-        writer = new StatusWriter(api, store, this::translateAfter, StatusWriter.REPEAT_EVENTS);
+        writer = new StatusWriter(api, store, this::translateAfter, StatusWriter.REPEAT_EVENTS, host.clock());
     }
 
     ObjectStore store() {
@@ -126,8 +125,11 @@ final class Reconciler {
                 live.contains("\"upstreams\"") && !unknown.stream().allMatch(kind -> Translator.lacks(live, kind));
         Map<ObjectKey, JsonNode> objects = store.snapshot();
         rejections.expire(objects);
-        Translation translation =
-                translator.translate(objects, rejections.reasons(), held ? Set.of() : unknown, Instant.now());
+        Translation translation = translator.translate(
+                objects,
+                rejections.reasons(),
+                held ? Set.of() : unknown,
+                host.clock().instant());
         Set<ObjectKey> missing = store.need(translation.needed(), objects);
         for (ObjectKey key : missing) {
             fetch(key);

@@ -9,7 +9,7 @@ import io.weir.kubernetes.translate.Translation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +37,7 @@ final class StatusWriter {
     static final Duration REPEAT_EVENTS = Duration.ofMinutes(30);
 
     private final ApiClient api;
+    private final InstantSource clock;
     private final ObjectStore store;
     private final Consumer<Duration> translateAfter;
     private final Duration repeatEvents;
@@ -55,7 +56,13 @@ final class StatusWriter {
     /** @param version of the object that was translated */
     private record Write(ObjectKey key, String version, JsonNode status) {}
 
-    StatusWriter(ApiClient api, ObjectStore store, Consumer<Duration> translateAfter, Duration repeatEvents) {
+    StatusWriter(
+            ApiClient api,
+            ObjectStore store,
+            Consumer<Duration> translateAfter,
+            Duration repeatEvents,
+            InstantSource clock) {
+        this.clock = clock;
         this.repeatEvents = repeatEvents;
         this.api = api;
         this.store = store;
@@ -105,7 +112,7 @@ final class StatusWriter {
             if (sent.isEmpty()) {
                 wait();
             } else if (sentPeriod == period()) {
-                wait(repeatEvents.toMillis() - System.currentTimeMillis() % repeatEvents.toMillis());
+                wait(repeatEvents.toMillis() - clock.millis() % repeatEvents.toMillis());
             } else {
                 events.addAll(sent);
                 sent.clear();
@@ -123,7 +130,7 @@ final class StatusWriter {
     }
 
     private long period() {
-        return System.currentTimeMillis() / repeatEvents.toMillis();
+        return clock.millis() / repeatEvents.toMillis();
     }
 
     private void write(Write write) throws IOException, InterruptedException {
@@ -159,7 +166,7 @@ final class StatusWriter {
         }
         String uid = object.get().at("/metadata/uid").asText();
         String namespace = key.namespace().isEmpty() ? "default" : key.namespace();
-        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
         ObjectNode body = ApiClient.JSON
                 .createObjectNode()
                 .put("type", "Warning")

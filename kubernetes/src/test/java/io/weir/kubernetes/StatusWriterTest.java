@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,8 @@ class StatusWriterTest {
         Event event = new Event(new ObjectKey(Kind.INGRESS, "shop", "a"), "PathClosed", "why");
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try (ApiClient api = ApiClient.connect(Optional.of(kubeconfig))) {
-            StatusWriter writer = new StatusWriter(api, store, delay -> {}, Duration.ofMillis(20));
+            StatusWriter writer =
+                    new StatusWriter(api, store, delay -> {}, Duration.ofMillis(20), InstantSource.system());
             writer.submit(
                     new Translation("", Map.of(), Set.of(), Set.of(), Map.of(), List.of(event), Map.of()), Map.of());
             var unused = thread.submit(() -> {

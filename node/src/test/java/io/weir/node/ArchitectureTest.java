@@ -44,6 +44,9 @@ final class ArchitectureTest {
     static final ArchTests internals = ArchTests.in(InternalsRules.class);
 
     @ArchTest
+    static final ArchTests clocks = ArchTests.in(ClockRules.class);
+
+    @ArchTest
     static final ArchRule onlyItsCommandSeesTheImporters = noClasses()
             .that()
             .resideOutsideOfPackage("io.weir.importers")

@@ -2,6 +2,7 @@ package io.weir.config.controller;
 
 import io.weir.config.model.Endpoint;
 import io.weir.config.parse.ParseResult;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,9 @@ public interface ControllerHost {
 
     /** Sets what the status reports about the controller; empty when it works again. Does not block. */
     void setProblem(Optional<ControllerProblem> problem);
+
+    /** The node's wall clock. */
+    InstantSource clock();
 
     sealed interface Result {
         record Applied() implements Result {}

@@ -23,7 +23,7 @@ record TenantFilter(TenantModule.Tenant policy, ClusterState state) implements F
         if (outcome != Outcome.CONTINUE || policy.daily() == 0) {
             return outcome;
         }
-        Instant midnight = Instant.now().truncatedTo(ChronoUnit.DAYS).plus(1, ChronoUnit.DAYS);
+        Instant midnight = exchange.clock().instant().truncatedTo(ChronoUnit.DAYS).plus(1, ChronoUnit.DAYS);
         return exchange.await(
                 state.reserve(host(exchange)[0], 1, policy.daily(), midnight),
                 reserved -> reserved.isPresent() ? Outcome.CONTINUE : exchange.deny(USED_UP));

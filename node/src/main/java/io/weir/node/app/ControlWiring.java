@@ -48,7 +48,6 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.state.Thresholds;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
-import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
 import io.weir.protocol.admin.NodeReport;
@@ -99,7 +98,7 @@ final class ControlWiring {
         Voters.get(system).serve(calls);
         Voters.get(system).registerMetrics(telemetry);
         SentMessages.of(system).registerMetrics(telemetry);
-        PeriodicWork.registerMetrics(telemetry);
+        process.scope.timers().registerMetrics(telemetry);
         for (NodeModule module : modules) {
             module.start(node);
         }
@@ -167,7 +166,7 @@ final class ControlWiring {
                 EnumNames.of(settings.profile()),
                 dataPlane.transport(),
                 dataPlane::tls,
-                process.startedNanos,
+                process::uptime,
                 () -> listeners(dataPlane),
                 () -> dataPlane.listening().size()
                         == snapshots.current().listeners().size(),

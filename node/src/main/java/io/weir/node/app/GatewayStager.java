@@ -12,6 +12,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.WatchedFiles;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +31,7 @@ final class GatewayStager implements Stager {
     private static final int POLLS_PER_RETRY = 10;
 
     private final NodeCertificates certificates;
+    private final InstantSource clock;
     private final NodeContext.RevisionCheck checks;
     private final SnapshotCompiler compiler;
     private final DataPlane dataPlane;
@@ -53,7 +55,9 @@ final class GatewayStager implements Stager {
             SnapshotCompiler compiler,
             DataPlane dataPlane,
             Snapshots snapshots,
-            Executor blocking) {
+            Executor blocking,
+            InstantSource clock) {
+        this.clock = clock;
         this.certificates = certificates;
         this.checks = checks;
         this.compiler = compiler;
@@ -153,7 +157,7 @@ final class GatewayStager implements Stager {
                 snapshots.activate(snapshot);
                 sockets.activate();
                 snapshots.formerRoutes =
-                        FormerRouteTable.after(snapshots.formerRoutes, before, snapshot, System.currentTimeMillis());
+                        FormerRouteTable.after(snapshots.formerRoutes, before, snapshot, clock.millis());
                 files = read;
                 unused = List.of();
                 pending.remove(this);

@@ -44,7 +44,7 @@ final class NodeProcess {
 
     final NodeSettings settings;
     final NodeScope scope;
-    final long startedNanos = System.nanoTime();
+    private final long startedNanos;
     final EndpointStatuses statuses = new EndpointStatuses();
 
     /** Of the snapshots of all incarnations. */
@@ -69,6 +69,7 @@ final class NodeProcess {
     /** @param forced {@code --form-cluster} */
     NodeProcess(NodeSettings settings, Optional<Configuration> document, boolean forced, NodeEnvironment environment) {
         scope = new NodeScope(environment);
+        startedNanos = scope.clock().nanos();
         holding = new OnDemandTask(
                 "rejoin-hold", HOLD_INTERVAL, scope.mailbox("weir-rejoin").scheduler(), this::timeOutHeld);
         this.settings = settings;
@@ -77,7 +78,8 @@ final class NodeProcess {
         incarnations = new RejoinLoop(
                 new WeirNode(this, document, forced),
                 settings.isolated() != IsolationMode.STOP,
-                settings.region().isEmpty());
+                settings.region().isEmpty(),
+                scope.clock());
     }
 
     /**
@@ -96,7 +98,7 @@ final class NodeProcess {
         DataDirectory directory = DataDirectory.open(settings.dataDir());
         try {
             NativeLibraries.chooseFolder(settings.dataDir());
-            Recovery.beforeStart(settings, forced);
+            Recovery.beforeStart(settings, forced, scope.clock());
             Preload.start(this::preloadDataPlane);
             NettyInternals.check();
             return runIncarnations();
@@ -113,7 +115,7 @@ final class NodeProcess {
     }
 
     private int runIncarnations() throws IOException {
-        try (Telemetry started = Telemetry.start(settings, BuildVersion.text());
+        try (Telemetry started = Telemetry.start(settings, BuildVersion.text(), scope.clock(), scope.timers());
                 scope) {
             telemetry = started;
             try {
@@ -142,6 +144,10 @@ final class NodeProcess {
     void preloadDataPlane() {
         IoTransport.preload(settings.transport());
         NodeCapacity.ofProcess();
+    }
+
+    Duration uptime() {
+        return Duration.ofNanos(scope.clock().nanos() - startedNanos);
     }
 
     Telemetry telemetry() {
@@ -176,7 +182,8 @@ final class NodeProcess {
                             new NetworkMemory(NetworkBudget.bytes(), loops),
                             NodeCapacity.ofProcess(),
                             settings.maxLag(),
-                            scope.clock()),
+                            scope.clock(),
+                            scope.timers()),
                     snapshots,
                     new EndpointPickers(cookies, settings.zone()),
                     telemetry(),

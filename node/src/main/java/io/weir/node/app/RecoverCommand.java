@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,8 @@ final class RecoverCommand implements Callable<Integer> {
         } else if (!needsRecovery(damage, out)) {
             return;
         }
-        LogRecovery.Result result = Recovery.run(folder == null ? dataDir : folder, dataDir, "recovered");
+        LogRecovery.Result result =
+                Recovery.run(folder == null ? dataDir : folder, dataDir, "recovered", InstantSource.system());
         out.println("The log is recovered."
                 + (result.losses().isEmpty() ? " No loss was found in its files." : " Losses:"));
         result.losses().forEach(loss -> out.println("- " + loss));
@@ -84,7 +86,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private boolean needsRecovery(List<String> damage, PrintStream out) throws IOException {
         boolean remembersCluster = Recovery.remembersCluster(dataDir);
-        if (!remembersCluster && Recovery.isLogGone(dataDir)) {
+        if (!remembersCluster && Recovery.isLogGone(dataDir, InstantSource.system())) {
             out.println(Recovery.logGone(dataDir));
             return true;
         }

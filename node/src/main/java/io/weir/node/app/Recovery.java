@@ -14,7 +14,7 @@ import io.weir.node.support.FileCheck;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.InstantSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,7 @@ final class Recovery {
      * @param forced {@code --form-cluster}
      * @throws DamagedException with the remedy
      */
-    static void beforeStart(NodeSettings settings, boolean forced) throws IOException {
+    static void beforeStart(NodeSettings settings, boolean forced, InstantSource clock) throws IOException {
         Path dataDir = settings.dataDir();
         try {
             DurableDataAge.completeMarkers(dataDir);
@@ -39,7 +39,7 @@ final class Recovery {
         }
         if (settings.role() == NodeSettings.Role.EDGE
                 || !StartFile.isAlone(settings.cluster())
-                || !isLogGone(dataDir)
+                || !isLogGone(dataDir, clock)
                 || KnownCores.read(dataDir).exists()) {
             return;
         }
@@ -50,14 +50,14 @@ final class Recovery {
                     + dataDir + "`; then restore a backup."
                     + " A node that belongs to a cluster needs weir.cluster.seeds");
         }
-        run(dataDir, dataDir, settings.name());
+        run(dataDir, dataDir, settings.name(), clock);
     }
 
     /** Whether the directory has revisions, but neither a log nor data of release 0.3.0 or older. That is normal for an edge node. */
-    static boolean isLogGone(Path dataDir) throws IOException {
+    static boolean isLogGone(Path dataDir, InstantSource clock) throws IOException {
         return !new FileDisk(dataDir).exists()
                 && ConfigControl.hasStoredRevision(dataDir)
-                && DataDirectory.durable(dataDir, Instant.now()).lastContact().isEmpty();
+                && DataDirectory.durable(dataDir, clock.instant()).lastContact().isEmpty();
     }
 
     static String logGone(Path dataDir) {
@@ -71,9 +71,9 @@ final class Recovery {
     }
 
     /** See {@link LogRecovery#run}. */
-    static LogRecovery.Result run(Path from, Path dataDir, String name) throws IOException {
+    static LogRecovery.Result run(Path from, Path dataDir, String name, InstantSource clock) throws IOException {
         LoggedRevision stored = ConfigControl.salvagedRevision(dataDir);
-        return LogRecovery.run(from, dataDir, name, System.currentTimeMillis(), sets -> Command.of(
+        return LogRecovery.run(from, dataDir, name, clock.millis(), sets -> Command.of(
                         LoggedRevision.SET,
                         newer(LoggedRevision.NONE.after(sets.apply(LoggedRevision.SET)), stored)
                                 .entries())

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.node.support.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,6 +43,7 @@ final class RejoinLoop {
     private final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
     private volatile Node current;
     private final boolean rejoins;
+    private final NodeClock clock;
     private final boolean backsOff;
     private volatile boolean stopped;
 
@@ -49,7 +51,8 @@ final class RejoinLoop {
      * @param rejoins whether to restart a removed node
      * @param backsOff false between regions, where removals in a row come from the link, and a pause would only fail the held requests
      */
-    RejoinLoop(Node first, boolean rejoins, boolean backsOff) {
+    RejoinLoop(Node first, boolean rejoins, boolean backsOff, NodeClock clock) {
+        this.clock = clock;
         this.backsOff = backsOff;
         this.current = first;
         this.rejoins = rejoins;
@@ -74,7 +77,7 @@ final class RejoinLoop {
 
     /** A start takes CPU from the other nodes, and its lack is the usual reason for one removal after the other. */
     private void backOff() {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         removedNanos.removeIf(earlier -> now - earlier > RECENT_NANOS);
         removedNanos.add(now);
         Duration pause = pause(removedNanos.size());

@@ -202,7 +202,7 @@ final class WeirNode implements RejoinLoop.Node {
             throw new IOException("weir.admin.oidc.client-id: logins must be encrypted. " + Sealer.NO_SECRET_MESSAGE);
         }
         if (admin.tls().isPresent()) {
-            AdminTls tls = AdminTls.of(admin.tls().get(), ADMIN_LOOK_AGAIN);
+            AdminTls tls = AdminTls.of(admin.tls().get(), ADMIN_LOOK_AGAIN, process.scope.clock());
             adminTls = Optional.of(tls);
             return AdminListenerSettings.of(admin, token, Optional.of(tls));
         }
@@ -353,7 +353,8 @@ final class WeirNode implements RejoinLoop.Node {
                 own.system());
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
-        TlsResources tls = new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets);
+        TlsResources tls =
+                new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets, process.scope.clock());
         DataPlane dataPlane = process.attach(snapshots, CookieKeys.start(own.system()), tls, own::isRejoining);
         lifecycle.watchLoops(dataPlane::stall);
         lifecycle.watchRepair(() -> ClusterStorage.underRepair(own.system()));
@@ -396,8 +397,8 @@ final class WeirNode implements RejoinLoop.Node {
                 files,
                 CryptoWorkers.start(),
                 node.services()));
-        GatewayStager stager =
-                new GatewayStager(certificates, node::checkRevision, compiler, dataPlane, snapshots, blocking);
+        GatewayStager stager = new GatewayStager(
+                certificates, node::checkRevision, compiler, dataPlane, snapshots, blocking, process.scope.clock());
         StoredConsumers stored = node.get(StoredConsumers.class);
         watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
         node.addWarning(stager::warning);

@@ -4,6 +4,7 @@ import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Row;
 import io.weir.node.usage.ClusterUsage;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,17 +24,18 @@ final class BackupLines implements AutoCloseable {
     private boolean ended;
 
     /** The usage is not in the log. It is collected first, so that it has no request that the counts of quotas lack. */
-    static CompletionStage<BackupLines> open(BackupService backups, ClusterUsage usage) {
-        return usage.export().thenCompose(counts -> backups.fix().thenApply(state -> new BackupLines(state, counts)));
+    static CompletionStage<BackupLines> open(BackupService backups, ClusterUsage usage, InstantSource clock) {
+        return usage.export().thenCompose(counts -> backups.fix()
+                .thenApply(state -> new BackupLines(state, counts, clock.instant())));
     }
 
-    private BackupLines(BackupService.State state, ClusterUsage.Export counts) {
+    private BackupLines(BackupService.State state, ClusterUsage.Export counts, Instant now) {
         this.state = state;
         tables = new ArrayDeque<>(state.tables());
         periods = new ArrayDeque<>(counts.periods());
         head = new BackupLine.Head(
                 BackupLine.FORMAT,
-                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                now.truncatedTo(ChronoUnit.SECONDS).toString(),
                 LoggedRevision.NONE
                         .after(state.sets().getOrDefault(LoggedRevision.SET, Map.of()))
                         .mark()

@@ -10,7 +10,6 @@ import io.weir.node.secrets.Sealer;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.BackupsReport;
-import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 
 /** Backups on request and on a schedule, and restores. */
@@ -30,7 +29,7 @@ public final class BackupModule implements NodeModule {
                         node.localSecrets(),
                         node.get(S3Store.Http.class),
                         node.settings().dataDir().resolve("tmp"),
-                        InstantSource.system()));
+                        node.clock()));
         schedules.registerMetrics(node.metrics());
         node.provide(Schedules.class, schedules::report);
         node.checkRevisions((document, decided) -> {

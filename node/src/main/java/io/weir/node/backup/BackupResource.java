@@ -8,6 +8,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.TextBody;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.BackupsReport;
@@ -92,7 +93,7 @@ public final class BackupResource implements AdminExtension {
     private CompletionStage<HttpResponse> backup(AdminRequest call) {
         call.allowQuery();
         requireAvailable();
-        return BackupLines.open(backups, usage).thenApply(lines -> {
+        return BackupLines.open(backups, usage, NodeScope.clock(system)).thenApply(lines -> {
             // Started here, so that the lines are also closed if the response is never sent.
             Source<ByteString, ?> body = Source.unfoldResource(() -> lines, BackupLines::next, BackupLines::close)
                     .map(BackupLine::encode)

@@ -32,7 +32,6 @@ import io.weir.protocol.hash.Sha256;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +67,7 @@ public final class ClusterBackup implements BackupService {
     private final Sealer sealer;
     private final Executor blocking;
     private final TableBackup tables;
-    private volatile long pausedNanos = System.nanoTime() - PAUSE_AGAIN_NANOS;
+    private volatile long pausedNanos;
 
     public ClusterBackup(
             ActorSystem<?> system,
@@ -83,6 +82,7 @@ public final class ClusterBackup implements BackupService {
         this.revocations = revocations;
         this.sealer = sealer;
         log = ClusterLog.get(system);
+        pausedNanos = log.clock().nanos() - PAUSE_AGAIN_NANOS;
         blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         tables = new TableBackup(log, blocking);
     }
@@ -106,9 +106,9 @@ public final class ClusterBackup implements BackupService {
 
     @Override
     public void pauseSchedules() {
-        if (!config.newest().document().backups().isEmpty() && System.nanoTime() - pausedNanos > PAUSE_AGAIN_NANOS) {
-            pausedNanos = System.nanoTime();
-            log.publish(Command.of(List.of(ScheduledBackups.pause(Instant.now()))));
+        if (!config.newest().document().backups().isEmpty() && log.clock().nanos() - pausedNanos > PAUSE_AGAIN_NANOS) {
+            pausedNanos = log.clock().nanos();
+            log.publish(Command.of(List.of(ScheduledBackups.pause(log.clock().instant()))));
         }
     }
 
@@ -189,13 +189,19 @@ public final class ClusterBackup implements BackupService {
             ConfigDiff.between(base.document(), wanted).stream()
                     .map(ResourceChange::toString)
                     .forEach(changes::add);
-            effects = ChangeEffects.between(base.document(), wanted, stored.hasCustomers(), stored::has, Instant.now());
+            effects = ChangeEffects.between(
+                    base.document(),
+                    wanted,
+                    stored.hasCustomers(),
+                    stored::has,
+                    log.clock().instant());
             if (base.revision() > 0) {
                 RestoredAccess.Revoked revoked = new RestoredAccess.Revoked(
                         revoked(backup, Kind.CONSUMER),
                         revoked(backup, Kind.API_KEY),
                         revoked(backup, Kind.SIGNATURE_KEY));
-                RestoredAccess access = new RestoredAccess(base.document(), wanted, revoked, Instant.now());
+                RestoredAccess access = new RestoredAccess(
+                        base.document(), wanted, revoked, log.clock().instant());
                 access.compareWith(wanted);
                 undone.addAll(access.actions());
             }
@@ -221,7 +227,7 @@ public final class ClusterBackup implements BackupService {
             }
             List<Change> first = new ArrayList<>(plan.beforeRevision);
             if (next.filter(wanted -> !wanted.document().backups().isEmpty()).isPresent()) {
-                first.add(ScheduledBackups.pause(Instant.now()));
+                first.add(ScheduledBackups.pause(log.clock().instant()));
             }
             return write(Command.of(first))
                     .thenCompose(done -> proposeUntilKnown(ATTEMPTS))

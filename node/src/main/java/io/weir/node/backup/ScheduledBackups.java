@@ -8,7 +8,6 @@ import io.weir.node.cluster.Periodic;
 import io.weir.node.log.Change;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
-import io.weir.node.support.Daemons;
 import io.weir.node.support.Failures;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
@@ -109,7 +108,10 @@ public final class ScheduledBackups {
     /** @param isCurrent whether this node runs the configuration that its copy of the log has */
     public void start(BackupService backups, ClusterUsage usage, BooleanSupplier isCurrent) {
         Loop loop = new Loop(
-                () -> BackupLines.open(backups, usage).toCompletableFuture().join(), isCurrent);
+                () -> BackupLines.open(backups, usage, clock)
+                        .toCompletableFuture()
+                        .join(),
+                isCurrent);
         snapshots.onActivate(snapshot -> loop.wake());
         Members.onChange(system, loop::wake);
     }
@@ -174,12 +176,7 @@ public final class ScheduledBackups {
         Loop(Supplier<BackupLines> source, BooleanSupplier isCurrent) {
             this.source = source;
             this.isCurrent = isCurrent;
-            OnDemandTask.Scheduler timer = Periodic.scheduler(system);
-            task = new OnDemandTask(
-                    "backups",
-                    INTERVAL,
-                    (run, delay) -> timer.schedule(() -> Daemons.start("weir-backups", run), delay),
-                    this::run);
+            task = Periodic.onDemandOnThread(system, "backups", INTERVAL, this::run);
         }
 
         void wake() {

@@ -13,7 +13,6 @@ import io.weir.node.policystate.PolicyTables;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.usage.DailyUsage;
 import io.weir.protocol.admin.RestoreReport;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +31,7 @@ final class TableBackup {
 
     /** Writes only differences. Usage keeps the higher counts, and events and the state of policies lose nothing. */
     CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
-        if (Table.expiry(page.table()) < Instant.now().getEpochSecond()) {
+        if (Table.expiry(page.table()) < log.clock().instant().getEpochSecond()) {
             return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
         }
         if (DailyUsage.isTable(page.table())) {
@@ -61,15 +60,15 @@ final class TableBackup {
                 blocking);
     }
 
-    private static List<Command> additions(String table, List<Row> rows, List<Row> live) {
+    private List<Command> additions(String table, List<Row> rows, List<Row> live) {
         Optional<BackupRules> ofModule = BackupRules.of(table, BackupRules.Handling.ADDED);
         if (ofModule.isPresent()) {
-            return ofModule.get().restore(table, rows, System.currentTimeMillis()).stream()
+            return ofModule.get().restore(table, rows, log.clock().millis()).stream()
                     .toList();
         }
         return table.equals(AuditRows.TABLE)
                 ? AuditRows.restore(rows)
-                : PolicyTables.restore(table, rows, live, System.currentTimeMillis());
+                : PolicyTables.restore(table, rows, live, log.clock().millis());
     }
 
     private CompletionStage<RestoreReport.Rows> replace(

@@ -18,7 +18,7 @@ import io.weir.protocol.http.RequestParser;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +39,12 @@ public final class CacheResource implements AdminExtension {
     private static final int MAX_URL_LENGTH = 1024;
 
     private final PurgeService purgeService;
+    private final InstantSource clock;
     private final Executor blocking;
 
     /** @param blocking runs cache scans, which are slow on a large cache */
-    public CacheResource(PurgeService purgeService, Executor blocking) {
+    public CacheResource(PurgeService purgeService, Executor blocking, InstantSource clock) {
+        this.clock = clock;
         this.purgeService = purgeService;
         this.blocking = blocking;
     }
@@ -97,7 +99,7 @@ public final class CacheResource implements AdminExtension {
         }
         String kind = EnumNames.of(purge.kind());
         call.attempt().changed(List.of("cache: purged " + (kind + " " + purge.value()).strip()));
-        return purgeService.purge(purge).thenApply(CacheResource::response);
+        return purgeService.purge(purge).thenApply(this::response);
     }
 
     private static Purge purgeOf(AdminRequest call) {
@@ -130,7 +132,7 @@ public final class CacheResource implements AdminExtension {
         return tag;
     }
 
-    private static HttpResponse response(PurgeService.Purged purged) {
+    private HttpResponse response(PurgeService.Purged purged) {
         if (!purged.spread().stored()) {
             throw AdminException.notStored();
         }
@@ -140,7 +142,7 @@ public final class CacheResource implements AdminExtension {
                         purged.id(),
                         purged.spread().applied(),
                         purged.spread().missing(),
-                        Instant.now().toString()));
+                        clock.instant().toString()));
     }
 
     private static CachesReport.Cache report(Caches.Stats of) {

@@ -4,6 +4,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.PeerTls;
@@ -33,7 +34,7 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
     /** Call before the node joins. Blocks. */
     public static CacheWiring start(ActorSystem<?> system, ClusterCalls calls, Path dataDir, Telemetry telemetry) {
         Caches caches = PolicyModule.all().stream()
-                .flatMap(module -> module.openCaches(dataDir).stream())
+                .flatMap(module -> module.openCaches(dataDir, NodeScope.clock(system)).stream())
                 .findFirst()
                 .orElse(Caches.NONE);
         telemetry.watchCaches(caches::stats);
@@ -67,7 +68,11 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
 
     private static PeerTls tls(NodeSettings.ClusterTls files, ActorSystem<?> system) {
         ClusterTls credential = ClusterTls.of(files);
-        Periodic.startBlocking(system, "peer-tls-files", LOOK_AT_FILES, credential::refresh);
+        Periodic.startBlocking(
+                system,
+                "peer-tls-files",
+                LOOK_AT_FILES,
+                () -> credential.refresh(NodeScope.clock(system).instant()));
         return new PeerTls(credential::peers);
     }
 

@@ -32,7 +32,7 @@ public final class ClusterCacheModule implements NodeModule {
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new CacheResource(admin.get(PurgeService.class), admin.blocking()));
+        admin.add(new CacheResource(admin.get(PurgeService.class), admin.blocking(), admin.clock()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SharedEntries;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.ReplicationResult;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
@@ -35,11 +36,13 @@ public final class ClusterPurges implements PurgeService {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPurges.class);
 
     private final Caches caches;
+    private final NodeClock clock;
     private final SharedEntries entries;
     private final Map<String, Instant> known = new ConcurrentHashMap<>();
     private final SecureRandom random = new SecureRandom();
 
     private ClusterPurges(ActorSystem<?> system, Caches caches) {
+        clock = NodeScope.clock(system);
         this.caches = caches;
         entries = SharedEntries.start(system, "purges", this::changed);
         // Running requests keep these caches when the node joins again, but only the next ones get purges.
@@ -85,7 +88,7 @@ public final class ClusterPurges implements PurgeService {
         byte[] bytes = new byte[ID_BYTES];
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
-        CompletionStage<ReplicationResult> spread = entries.put(id, new PurgeText(Instant.now(), purge).text());
+        CompletionStage<ReplicationResult> spread = entries.put(id, new PurgeText(clock.instant(), purge).text());
         return spread.thenApply(reached -> new Purged(id, reached));
     }
 

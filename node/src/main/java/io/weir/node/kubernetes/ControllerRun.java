@@ -10,6 +10,7 @@ import io.weir.config.parse.Parts;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 /** The host of the controller while this node runs it. It changes nothing after {@link #end}. */
 final class ControllerRun implements ControllerHost {
     private final ConfigService config;
+    private final InstantSource clock;
     private final ChunkedEntries pods;
     private final ClusterSecrets secrets;
     private final boolean awaitsDocument;
@@ -33,11 +35,22 @@ final class ControllerRun implements ControllerHost {
     private Set<String> storedSecrets = Set.of();
 
     /** @param awaitsDocument the first revision is {@code weir.node.document}, which a cluster with a revision would ignore */
-    ControllerRun(ConfigService config, ChunkedEntries pods, ClusterSecrets secrets, boolean awaitsDocument) {
+    ControllerRun(
+            ConfigService config,
+            ChunkedEntries pods,
+            ClusterSecrets secrets,
+            boolean awaitsDocument,
+            InstantSource clock) {
+        this.clock = clock;
         this.config = config;
         this.pods = pods;
         this.secrets = secrets;
         this.awaitsDocument = awaitsDocument;
+    }
+
+    @Override
+    public InstantSource clock() {
+        return clock;
     }
 
     void activated() {

@@ -6,6 +6,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.Endpoint;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.secrets.Sealer;
@@ -16,7 +17,6 @@ import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,8 +89,9 @@ public final class KubernetesWiring {
     /** Empty unless this node is elected to run the controller. */
     public Optional<ControllerProblem> problem() {
         ControllerRun current = run;
-        return (current == null ? startProblem : current.problem())
-                .filter(problem -> problem.since().plus(MIN_PROBLEM_AGE).isBefore(Instant.now()));
+        return (current == null ? startProblem : current.problem()).filter(problem -> problem.since()
+                .plus(MIN_PROBLEM_AGE)
+                .isBefore(NodeScope.clock(system).instant()));
     }
 
     public void registerMetrics(Metrics metrics) {
@@ -140,7 +141,7 @@ public final class KubernetesWiring {
                 return true;
             }
             ControllerRun next =
-                    new ControllerRun(config, pods, secrets, settings.document().isPresent());
+                    new ControllerRun(config, pods, secrets, settings.document().isPresent(), NodeScope.clock(system));
             try {
                 stop = controller().start(settings.kubernetes().orElseThrow(), next);
                 run = next;
@@ -160,7 +161,7 @@ public final class KubernetesWiring {
         failure = reason;
         startProblem = Optional.of(new ControllerProblem(
                 "the Kubernetes controller cannot start: " + reason,
-                startProblem.map(ControllerProblem::since).orElseGet(Instant::now)));
+                startProblem.map(ControllerProblem::since).orElseGet(NodeScope.clock(system)::instant)));
     }
 
     private static Controller controller() throws IOException {

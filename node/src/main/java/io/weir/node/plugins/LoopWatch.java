@@ -1,10 +1,10 @@
 package io.weir.node.plugins;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weir.node.support.LogThrottle;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,86 +25,90 @@ final class LoopWatch {
     private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final Duration ACTIVE = Duration.ofSeconds(30);
     private static final Duration REPORTED = Duration.ofMinutes(15);
-    private static final Map<Thread, LoopWatch> LOOPS = new ConcurrentHashMap<>();
-    private static final Map<String, Blocking> BLOCKING = new ConcurrentHashMap<>();
-    private static final OnDemandTask TASK = new OnDemandTask(
-            "plugin-watch",
-            INTERVAL,
-            OnDemandTask.Scheduler.of(
-                    Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("weir-plugin-watch", true))),
-            LoopWatch::checkAll);
-
-    private final Executor loop;
-    private volatile long calledNanos;
-    private volatile boolean waiting;
-
-    /** The plugin that was running at the last look. */
-    private String suspect = "";
+    private final Map<Thread, Loop> loops = new ConcurrentHashMap<>();
+    private final Map<String, Blocking> blocking = new ConcurrentHashMap<>();
+    private final OnDemandTask task;
+    private final InstantSource clock;
 
     private record Blocking(String place, Instant last, LogThrottle log) {}
 
-    private LoopWatch(Executor loop) {
-        this.loop = loop;
+    LoopWatch(OnDemandTask.Scheduler scheduler, InstantSource clock) {
+        this.clock = clock;
+        task = new OnDemandTask("plugin-watch", INTERVAL, scheduler, this::checkAll);
     }
 
     /** On the loop. */
-    static void onCall(Executor loop, long nowNanos) {
-        LoopWatch watch = LOOPS.get(Thread.currentThread());
-        if (watch == null) {
-            watch = new LoopWatch(loop);
-            LOOPS.put(Thread.currentThread(), watch);
+    void onCall(Executor loop, long nowNanos) {
+        Loop watched = loops.get(Thread.currentThread());
+        if (watched == null) {
+            watched = new Loop(loop);
+            loops.put(Thread.currentThread(), watched);
         }
-        watch.calledNanos = nowNanos;
-        TASK.wake();
+        watched.calledNanos = nowNanos;
+        task.wake();
     }
 
-    private static boolean checkAll() {
-        LOOPS.entrySet().removeIf(entry -> !entry.getValue().check(entry.getKey()));
-        return !LOOPS.isEmpty();
+    private boolean checkAll() {
+        loops.entrySet().removeIf(entry -> !entry.getValue().check(entry.getKey()));
+        return !loops.isEmpty();
     }
 
-    /** Returns whether to go on. */
-    private boolean check(Thread thread) {
-        if (waiting) {
-            inspect(thread);
-            return thread.isAlive();
-        }
-        suspect = "";
-        waiting = true;
-        try {
-            loop.execute(() -> waiting = false);
-        } catch (RejectedExecutionException stopped) {
-            return false;
-        }
-        return System.nanoTime() - calledNanos < ACTIVE.toNanos();
-    }
+    private final class Loop {
+        private final Executor loop;
+        private volatile long calledNanos;
+        private volatile boolean waiting;
 
-    /** A busy loop is in some plugin now and then, so it takes two looks that find the same one. */
-    private void inspect(Thread thread) {
-        Optional<StackTraceElement> frame = Arrays.stream(thread.getStackTrace())
-                .filter(one -> Plugins.isLoader(one.getClassLoaderName()))
-                .findFirst();
-        String plugin = frame.map(StackTraceElement::getClassLoaderName).orElse("");
-        if (frame.isPresent() && plugin.equals(suspect)) {
-            Blocking known = BLOCKING.get(plugin);
-            String place = frame.get().getClassName() + "." + frame.get().getMethodName() + ":"
-                    + frame.get().getLineNumber();
-            Blocking now = new Blocking(place, Instant.now(), known == null ? new LogThrottle() : known.log);
-            BLOCKING.put(plugin, now);
-            if (now.log.tryAcquire()) {
-                LOG.warn(
-                        "the plugin {} blocks the event loop {} in {}, which delays all its requests",
-                        plugin,
-                        thread.getName(),
-                        place);
+        /** The plugin that was running at the last look. */
+        private String suspect = "";
+
+        Loop(Executor loop) {
+            this.loop = loop;
+        }
+
+        /** Returns whether to go on. */
+        boolean check(Thread thread) {
+            if (waiting) {
+                inspect(thread);
+                return thread.isAlive();
             }
+            suspect = "";
+            waiting = true;
+            try {
+                loop.execute(() -> waiting = false);
+            } catch (RejectedExecutionException stopped) {
+                return false;
+            }
+            return System.nanoTime() - calledNanos < ACTIVE.toNanos();
         }
-        suspect = plugin;
+
+        /** A busy loop is in some plugin now and then, so it takes two looks that find the same one. */
+        private void inspect(Thread thread) {
+            Optional<StackTraceElement> frame = Arrays.stream(thread.getStackTrace())
+                    .filter(one -> Plugins.isLoader(one.getClassLoaderName()))
+                    .findFirst();
+            String plugin = frame.map(StackTraceElement::getClassLoaderName).orElse("");
+            if (frame.isPresent() && plugin.equals(suspect)) {
+                Blocking known = blocking.get(plugin);
+                String place = frame.get().getClassName() + "." + frame.get().getMethodName() + ":"
+                        + frame.get().getLineNumber();
+                Blocking now = new Blocking(place, clock.instant(), known == null ? new LogThrottle() : known.log);
+                blocking.put(plugin, now);
+                if (now.log.tryAcquire()) {
+                    LOG.warn(
+                            "the plugin {} blocks the event loop {} in {}, which delays all its requests",
+                            plugin,
+                            thread.getName(),
+                            place);
+                }
+            }
+            suspect = plugin;
+        }
     }
 
-    static List<String> recent() {
-        Instant since = Instant.now().minus(REPORTED);
-        return BLOCKING.entrySet().stream()
+    /** Plugins that have blocked an event loop lately, each with the place in its code. */
+    List<String> recent() {
+        Instant since = clock.instant().minus(REPORTED);
+        return blocking.entrySet().stream()
                 .filter(plugin -> plugin.getValue().last.isAfter(since))
                 .map(plugin -> "the plugin " + plugin.getKey() + " blocked an event loop at "
                         + plugin.getValue().last.truncatedTo(ChronoUnit.SECONDS) + ", in " + plugin.getValue().place)

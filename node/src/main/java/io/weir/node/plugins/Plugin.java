@@ -6,6 +6,7 @@ import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.CoreModule;
 import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
@@ -121,8 +122,9 @@ final class Plugin implements PolicyModule {
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         if (isUsed(gateway.configuration())) {
+            LoopWatch watch = ((CoreModule.CoreGateway) gateway).service(LoopWatch.class);
             staging(() -> {
-                modules.forEach(module -> module.addFilters(new MeasuredFilters(filters), gateway));
+                modules.forEach(module -> module.addFilters(new MeasuredFilters(filters, watch), gateway));
                 return filters;
             });
         }
@@ -140,38 +142,44 @@ final class Plugin implements PolicyModule {
 
     private final class MeasuredFilters implements Filters {
         private final Filters filters;
+        private final LoopWatch watch;
 
-        MeasuredFilters(Filters filters) {
+        MeasuredFilters(Filters filters, LoopWatch watch) {
+            this.watch = watch;
             this.filters = filters;
         }
 
         @Override
         public <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory) {
-            filters.perPolicy(stage, type, policy -> new Measured(staging(() -> factory.apply(policy))));
+            filters.perPolicy(stage, type, policy -> new Measured(watch, staging(() -> factory.apply(policy))));
         }
 
         @Override
         public <P extends Policy> void perRoute(Stage stage, Class<P> type, BiFunction<P, RouteRules, Filter> factory) {
-            filters.perRoute(stage, type, (policy, route) -> new Measured(staging(() -> factory.apply(policy, route))));
+            filters.perRoute(
+                    stage, type, (policy, route) -> new Measured(watch, staging(() -> factory.apply(policy, route))));
         }
 
         @Override
         public void anyRoute(Stage stage, Function<RouteRules, Optional<Filter>> factory) {
-            filters.anyRoute(stage, route -> staging(() -> factory.apply(route)).map(Measured::new));
+            filters.anyRoute(
+                    stage, route -> staging(() -> factory.apply(route)).map(filter -> new Measured(watch, filter)));
         }
     }
 
     private final class Measured implements Filter, CoreContext.PluginCall {
         private final Filter filter;
+        private final LoopWatch watch;
 
-        Measured(Filter filter) {
+        Measured(LoopWatch watch, Filter filter) {
+            this.watch = watch;
             this.filter = filter;
         }
 
         @Override
         public Outcome onRequest(FilterContext exchange) {
             long start = System.nanoTime();
-            LoopWatch.onCall(exchange.loop(), start);
+            watch.onCall(exchange.loop(), start);
             CoreContext.of(exchange).enterPlugin(this);
             Outcome outcome = null;
             try {

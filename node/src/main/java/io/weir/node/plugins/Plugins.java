@@ -82,11 +82,6 @@ public final class Plugins {
                 .findFirst();
     }
 
-    /** Plugins that have blocked an event loop lately, each with the place in its code. */
-    public static List<String> blocking() {
-        return LOADED.isEmpty() ? List.of() : LoopWatch.recent();
-    }
-
     public static void registerMetrics(Metrics metrics) {
         if (!LOADED.isEmpty()) {
             counters(metrics, "weir.plugin.calls", "Calls of the plugin's filters", plugin -> plugin.calls.sum());

@@ -2,13 +2,13 @@ package io.weir.node.plugins;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.policystate.ClusterPolicyStates;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.PolicyStates;
 import io.weir.policy.api.StagingException;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +20,14 @@ public final class PluginsModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         Plugins.registerMetrics(node.metrics());
+        NodeScope scope = NodeScope.of(node.system());
+        LoopWatch watch = scope.keep(
+                LoopWatch.class,
+                () -> new LoopWatch(scope.mailbox("weir-plugin-watch").scheduler(), node.clock()));
+        node.provide(LoopWatch.class, watch);
+        node.addWarnings(watch::recent);
         ClusterPolicyStates states =
-                new ClusterPolicyStates(node.system(), node.get(Limiter.Limiters.class), InstantSource.system());
+                new ClusterPolicyStates(node.system(), node.get(Limiter.Limiters.class), node.clock());
         states.registerMetrics(node.metrics());
         node.provide(PolicyStates.class, states);
         // A revision that is decided is staged in any case, so that nodes can get a new jar one after the other.

@@ -13,7 +13,6 @@ import io.weir.node.state.HostResolver;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.status.NodeChecks.ClockReading;
 import io.weir.node.support.OpenFiles;
-import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import io.weir.protocol.admin.DiagnosticsReport.Task;
@@ -188,7 +187,8 @@ public final class DiagnosticsResource implements AdminExtension {
         checks.add(judge.memory(memory.get()));
         controller.get().map(judge::controller).ifPresent(checks::add);
         List<Task> periodic = new ArrayList<>();
-        PeriodicWork.all()
+        calls.timers()
+                .all()
                 .forEach((name, interval) -> periodic.add(new Task(name, interval.toMillis(), List.of(calls.self()))));
         return new DiagnosticsReport(checks, List.of(), periodic);
     }

@@ -57,7 +57,7 @@ public final class LoadResource implements AdminExtension {
         return new LoadReport.Node(
                 node.name(),
                 node.version(),
-                Duration.ofNanos(System.nanoTime() - node.startedNanos()).toMillis(),
+                node.uptime().get().toMillis(),
                 recent.end().counts().stream().mapToLong(Long::longValue).sum(),
                 ProcessHandle.current()
                         .info()

@@ -2,12 +2,10 @@ package io.weir.node.status;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.weir.config.controller.ControllerProblem;
-import io.weir.node.plugins.Plugins;
 import io.weir.node.state.NodeResources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What one node reports for the status.
@@ -37,7 +35,7 @@ public record NodeFigures(
                 dataDir.toAbsolutePath().toString(),
                 dataDir.toFile().getUsableSpace(),
                 dataDir.toFile().getTotalSpace(),
-                Stream.concat(Plugins.blocking().stream(), warnings.stream()).toList(),
+                warnings,
                 configFailure,
                 controller);
     }

@@ -12,6 +12,7 @@ import io.weir.node.membership.KnownCores;
 import io.weir.node.membership.Membership;
 import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.support.FileCheck;
+import io.weir.node.support.NodeClock;
 import io.weir.node.upgrade.OldAlerts;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Caches;
@@ -66,7 +67,7 @@ public final class DataFiles {
                         new Part("cache", check -> {
                             for (PolicyModule module : PolicyModule.all()) {
                                 add(
-                                        module.openCaches(dataDir)
+                                        module.openCaches(dataDir, NodeClock.SYSTEM)
                                                 .orElse(Caches.NONE)
                                                 .verifyStopped(),
                                         check);

@@ -1,6 +1,7 @@
 package io.weir.node.upgrade;
 
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
@@ -41,8 +42,9 @@ final class Latecomer {
                                     : write(log, missing);
                         });
                     }
-                    return all.thenCompose(done ->
-                            OldQuotas.carryOver(log, System.currentTimeMillis()).thenRun(() -> {}));
+                    return all.thenCompose(done -> OldQuotas.carryOver(
+                                    log, NodeScope.clock(system).millis())
+                            .thenRun(() -> {}));
                 });
     }
 

@@ -19,7 +19,8 @@ public final class UpgradeModule implements NodeModule {
     @Override
     public void start(NodeContext node) throws IOException {
         ClusterLog log = ClusterLog.get(node.system());
-        node.provide(FormerQuotas.class, () -> OldQuotas.carryOver(log, System.currentTimeMillis()));
+        node.provide(
+                FormerQuotas.class, () -> OldQuotas.carryOver(log, node.clock().millis()));
         node.provide(OldAlerts.class, new OldAlerts(node.settings().dataDir().resolve("errors/alerts"), node.calls()));
     }
 

@@ -21,7 +21,6 @@ import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
-import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,10 +144,6 @@ class ImportCredentialsTest {
                             .status())
                     .isEqualTo(401);
             assertThat(client.get("/jwt", "").status()).isEqualTo(401);
-            // On a busy machine, hashing the password can take longer than a request may wait.
-            Await.until(
-                    () -> "a decision",
-                    () -> client.get("/basic", basic("anna:secret-of-anna")).status() != 503);
             assertThat(client.get("/basic", basic("anna:secret-of-anna")).body())
                     .isEqualTo("ann");
             assertThat(client.get("/key", "apikey: secret-of-bob\r\n").body()).isEqualTo("bob");

@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.TestClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ class RejoinLoopTest {
     @Test
     void aStopReachesTheNodeThatTookTheRemovedOnesPlace() throws IOException {
         List<RejoinLoop> all = new ArrayList<>();
-        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true, true);
+        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true, true, new TestClock());
         all.add(rejoining);
 
         int ended = rejoining.run(() -> new FakeNode("second", () -> all.get(0).stop()));
@@ -58,7 +59,7 @@ class RejoinLoopTest {
     @Test
     void aStopBetweenTwoNodesEndsTheNextOneAtOnce() throws IOException {
         List<RejoinLoop> all = new ArrayList<>();
-        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true, true);
+        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true, true, new TestClock());
         all.add(rejoining);
 
         int ended = rejoining.run(() -> {

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -91,7 +92,7 @@ final class FailedLoginLimiterTest {
         Requirement basic = Requirement.anyOf(new Credential.Basic("weir", Optional.empty()));
         BiFunction<String, Boolean, AuthenticateFilter> policy = (name, strips) -> AuthenticateFilter.of(
                 new Policy.Authenticate(name, basic, false, Map.of(), Optional.of(TERMS), strips),
-                new ConsumerIndex(DECLARED, Revocations.NONE),
+                new ConsumerIndex(DECLARED, Revocations.NONE, InstantSource.system()),
                 AuthFakes.ports(ports),
                 state);
         AuthenticateFilter one = policy.apply("one", true);
@@ -325,7 +326,7 @@ final class FailedLoginLimiterTest {
                 new Credential.Basic("weir", Optional.empty()));
         return AuthenticateFilter.of(
                 new Policy.Authenticate("in", either, false, Map.of(), guessing, true),
-                new ConsumerIndex(DECLARED, Revocations.NONE),
+                new ConsumerIndex(DECLARED, Revocations.NONE, InstantSource.system()),
                 AuthFakes.ports(ports),
                 new AuthenticationState(AuthFakes.ports(ports)));
     }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weir.node.testkit.CacheCircle;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
-import io.weir.node.testkit.Turns;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
@@ -175,7 +174,6 @@ final class CacheThroughDeathsTest {
             connection.waitForTheEnd();
         });
         try (backend;
-                Turns turns = new Turns();
                 CacheCircle circle = circle(backend)) {
             List<WireClient> clients = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
@@ -186,7 +184,7 @@ final class CacheThroughDeathsTest {
                 assertEquals(HALF, client.answer().body());
                 client.close();
             }
-            turns.assertCount(1, backend.requests().size());
+            assertEquals(1, backend.requests().size());
         }
     }
 
@@ -204,7 +202,6 @@ final class CacheThroughDeathsTest {
             connection.waitForTheEnd();
         });
         try (backend;
-                Turns turns = new Turns();
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             WireClient fetching = ranking.get(1).gateway().client().send(REQUEST);
@@ -214,7 +211,7 @@ final class CacheThroughDeathsTest {
                 reader.close();
             }
             fetching.close();
-            turns.assertCount(1, backend.requests().size());
+            assertEquals(1, backend.requests().size());
         }
     }
 

@@ -15,6 +15,7 @@ import io.weir.node.admin.AdminToken;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,7 +90,9 @@ class AdminTlsTest {
         return AdminClient.of(
                 node,
                 AdminListenerSettings.of(
-                        settings, AdminToken.of(AdminClient.TOKEN), Optional.of(AdminTls.of(tls, Duration.ZERO))));
+                        settings,
+                        AdminToken.of(AdminClient.TOKEN),
+                        Optional.of(AdminTls.of(tls, Duration.ZERO, new TestClock()))));
     }
 
     @Test

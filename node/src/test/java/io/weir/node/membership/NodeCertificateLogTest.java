@@ -33,8 +33,8 @@ class NodeCertificateLogTest {
                 new CertFolder(folder, Instant.now().minus(Duration.ofDays(85))).node("gateway-1", List.of());
         List<ILoggingEvent> lines = listen(ClusterTls.class);
         ClusterTls tls = ClusterTls.of(new NodeSettings.ClusterTls(leaf.chain(), leaf.key(), leaf.authority()));
-        tls.refresh();
-        tls.refresh();
+        tls.refresh(Instant.now());
+        tls.refresh(Instant.now());
         assertThat(lines)
                 .filteredOn(line -> line.getLevel() == Level.WARN)
                 .singleElement()

@@ -74,7 +74,7 @@ public class DiagnosticsTest {
                         new NodeCalls.Topic<>("diagnostics", DiagnosticsResource.Time.class, OldReport.class),
                         now -> CompletableFuture.completedFuture(new OldReport(List.of(), List.of())));
         Worker worker = new Worker("weir-test");
-        new OnDemandTask("hourly", Duration.ofHours(1), worker.scheduler(), () -> false).wake();
+        new OnDemandTask("hourly", Duration.ofHours(1), worker.scheduler(node.logCalls.timers()), () -> false).wake();
         try (AdminClient admin = AdminClient.of(node)) {
             assertThat(admin.get("/v1/diagnostics").body())
                     .containsIgnoringWhitespaces("{\"name\":\"hourly\",\"intervalMillis\":3600000,\"nodes\":[\""

@@ -24,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ class LogResourceTest {
         var unused = new LogResource(
                 calls,
                 telemetry.recentRequests(),
-                new NameCheck(other.config, other.usage, StoredConsumers.NONE),
+                new NameCheck(other.config, other.usage, StoredConsumers.NONE, InstantSource.system()),
                 Runnable::run);
         return calls;
     }

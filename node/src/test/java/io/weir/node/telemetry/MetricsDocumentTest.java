@@ -12,6 +12,7 @@ import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.backup.ScheduledBackups;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
@@ -37,7 +38,6 @@ import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.status.RegionFigures;
 import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.Metrics;
-import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.Repository;
@@ -98,7 +98,7 @@ class MetricsDocumentTest {
                             folder,
                             InstantSource.system())
                     .registerMetrics(metrics);
-            PeriodicWork.registerMetrics(metrics);
+            NodeScope.of(system).timers().registerMetrics(metrics);
             RegionFigures.registerMetrics(system, "eu", metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
             new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system()).registerMetrics(metrics);

@@ -13,6 +13,7 @@ import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestBackend;
@@ -100,7 +101,7 @@ class TracingTest {
     }
 
     private Node start(String... sets) throws Exception {
-        Telemetry telemetry = Telemetry.start(settings(sets), "1.2.3");
+        Telemetry telemetry = Telemetry.start(settings(sets), "1.2.3", new TestClock(), new PeriodicWork());
         open.push(telemetry);
         TestGateway gateway = TestGateway.reporting(
                 telemetry,
@@ -373,7 +374,7 @@ class TracingTest {
 
     @Test
     void aCallForARequestIsPartOfItsTrace() throws Exception {
-        Telemetry telemetry = Telemetry.start(settings(), "1.2.3");
+        Telemetry telemetry = Telemetry.start(settings(), "1.2.3", new TestClock(), new PeriodicWork());
         open.push(telemetry);
         TestBackend decider = TestBackend.saying("yes");
         open.push(decider);
@@ -413,7 +414,7 @@ class TracingTest {
     @Test
     @NeedsFeature(MODELS)
     void aRequestForAModelHasItsTokensAndItsCost() throws Exception {
-        Telemetry telemetry = Telemetry.start(settings(), "1.2.3");
+        Telemetry telemetry = Telemetry.start(settings(), "1.2.3", new TestClock(), new PeriodicWork());
         open.push(telemetry);
         TestBackend provider =
                 TestBackend.saying("{\"model\":\"m-1\",\"usage\":{\"prompt_tokens\":20,\"completion_tokens\":5}}");

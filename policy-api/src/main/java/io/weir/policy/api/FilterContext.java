@@ -5,6 +5,7 @@ import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,11 @@ public interface FilterContext {
 
     /** {@link System#nanoTime} when the head was complete. */
     long nowNanos();
+
+    /** The node's wall clock. Use it in place of the system's, so that tests can set the date. */
+    default InstantSource clock() {
+        return InstantSource.system();
+    }
 
     /** The id that the access log, the backend and the client get. */
     String requestId();

@@ -34,6 +34,11 @@ public interface PolicyModule extends PolicyKind.Provider {
         return Optional.empty();
     }
 
+    /** The same, with the node's wall clock. */
+    default Optional<Caches> openCaches(Path dataDir, InstantSource clock) {
+        return openCaches(dataDir);
+    }
+
     /** Takes the filter factories. Filters of one stage run in the order in which they were added, the node's own first. */
     interface Filters {
         /** One filter for each policy of the type, shared by all routes that have the policy. */
@@ -63,7 +68,7 @@ public interface PolicyModule extends PolicyKind.Provider {
         /** What all nodes share for this policy. It outlives revisions and restarts. */
         ClusterState clusterState(Policy policy);
 
-        /** The result of {@link #openCaches}. */
+        /** The result of {@link #openCaches(Path)}. */
         Caches caches();
 
         /** The headers in which backends get the client's identity. */

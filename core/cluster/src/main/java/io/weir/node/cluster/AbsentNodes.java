@@ -54,7 +54,7 @@ public final class AbsentNodes implements Extension {
     /** The sorted names. */
     synchronized List<String> names() {
         follow(Members.of(system)); // the listeners may not have run yet
-        return absences.names(System.currentTimeMillis());
+        return absences.names(NodeScope.clock(system).millis());
     }
 
     /** The operator has confirmed that this node is gone. Returns whether the log had it. */
@@ -86,7 +86,7 @@ public final class AbsentNodes implements Extension {
         Members members = Members.of(system);
         follow(members);
         if (members.leads() && members.seesMajority()) {
-            entries.forget(absences.obsolete(System.currentTimeMillis()));
+            entries.forget(absences.obsolete(NodeScope.clock(system).millis()));
         }
     }
 
@@ -96,7 +96,8 @@ public final class AbsentNodes implements Extension {
         wasIsolated = members.isIsolated();
         List<Absences.Node> others =
                 members.others().stream().map(member -> node(members, member)).toList();
-        for (Absences.Lost lost : absences.onMembers(others, witnessed, System.currentTimeMillis())) {
+        for (Absences.Lost lost :
+                absences.onMembers(others, witnessed, NodeScope.clock(system).millis())) {
             Absences.Node node = lost.node();
             onLost.accept(node.name(), node.id());
             if (!lost.crashed() && members.isCore()) {
@@ -106,7 +107,8 @@ public final class AbsentNodes implements Extension {
     }
 
     private void publish(String id, String name, boolean forGood) {
-        long until = forGood ? Absences.FOR_GOOD : System.currentTimeMillis() + CutOffNodes.EDGE_LISTED.toMillis();
+        long until =
+                forGood ? Absences.FOR_GOOD : NodeScope.clock(system).millis() + CutOffNodes.EDGE_LISTED.toMillis();
         entries.publish(id, until + " " + name);
     }
 

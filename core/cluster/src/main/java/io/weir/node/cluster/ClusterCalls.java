@@ -9,6 +9,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.NodeClock;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.CallMessage;
 import io.weir.protocol.cluster.CallMessage.Part;
 import java.io.ByteArrayOutputStream;
@@ -113,6 +114,11 @@ public final class ClusterCalls implements NodeCalls {
     @Override
     public NodeClock clock() {
         return NodeScope.clock(system);
+    }
+
+    @Override
+    public PeriodicWork timers() {
+        return NodeScope.of(system).timers();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.weir.node.cluster;
 import io.weir.node.log.Removal;
 import io.weir.protocol.admin.ClusterReport;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class ClusterMembers implements ClusterView {
 
     @Override
     public Map<String, Instant> lost() {
-        return lost.at(Instant.now());
+        return lost.at(NodeScope.clock(system).instant());
     }
 
     @Override
@@ -107,12 +108,19 @@ public final class ClusterMembers implements ClusterView {
         private final LostNodes lost;
         private final Consumer<String> info;
         private final Consumer<String> warn;
+        private final InstantSource clock;
         private Map<String, ClusterView.Node> known = Map.of();
         private boolean isolated;
 
         /** @param self this node's name */
         public MembersLog(
-                String self, ClusterView cluster, LostNodes lost, Consumer<String> info, Consumer<String> warn) {
+                String self,
+                ClusterView cluster,
+                LostNodes lost,
+                Consumer<String> info,
+                Consumer<String> warn,
+                InstantSource clock) {
+            this.clock = clock;
             this.self = self;
             this.lost = lost;
             this.cluster = cluster;
@@ -163,7 +171,7 @@ public final class ClusterMembers implements ClusterView {
             } else {
                 warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");
 
-                lost.add(member.name(), member.core(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
+                lost.add(member.name(), member.core(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
             }
         }
 

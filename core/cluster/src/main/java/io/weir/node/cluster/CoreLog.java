@@ -240,7 +240,7 @@ public final class CoreLog implements Extension {
 
     /** See {@link LogServer#formAlone}. */
     public void formAlone() {
-        tell(own -> own.formAlone(System.currentTimeMillis()));
+        tell(own -> own.formAlone(NodeScope.clock(system).millis()));
     }
 
     /** See {@link LogServer#serveStored}. This node is no member for the other voters from then on. Completes with whether it has succeeded. */

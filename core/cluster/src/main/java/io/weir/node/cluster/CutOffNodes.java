@@ -129,12 +129,13 @@ public final class CutOffNodes implements Extension {
         });
     }
 
-    private static String edgeId(String id, Duration listed) {
-        return EDGE_ID + (System.currentTimeMillis() + listed.toMillis()) + ' ' + id;
+    private String edgeId(String id, Duration listed) {
+        return EDGE_ID + (NodeScope.clock(system).millis() + listed.toMillis()) + ' ' + id;
     }
 
-    private static boolean isExpired(String id) {
-        return id.startsWith(EDGE_ID) && Long.parseLong(id.split(" ", 3)[1]) < System.currentTimeMillis();
+    private boolean isExpired(String id) {
+        return id.startsWith(EDGE_ID)
+                && Long.parseLong(id.split(" ", 3)[1]) < NodeScope.clock(system).millis();
     }
 
     private static HostPort addressOf(Member member) {

@@ -3,7 +3,6 @@ package io.weir.node.cluster;
 import io.weir.node.cluster.decide.RosterState;
 import io.weir.node.cluster.decide.RosterState.Entry;
 import io.weir.node.internals.pekko.PrivateValues;
-import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.EdgeMessage;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
@@ -295,7 +294,9 @@ public final class EdgeRoster implements Extension {
 
         @Override
         public void nextTick(LongConsumer task) {
-            later(PeriodicWork.register("edge-nodes", RosterState.TICK), () -> task.accept(System.nanoTime()));
+            later(
+                    NodeScope.of(system).timers().register("edge-nodes", RosterState.TICK),
+                    () -> task.accept(System.nanoTime()));
         }
 
         @Override

@@ -29,7 +29,11 @@ public final class ExpiredEntries implements Extension {
 
     private ExpiredEntries(ActorSystem<?> system) {
         this.system = system;
-        Periodic.start(system, "expired-entries", INTERVAL, () -> delete(Instant.now()));
+        Periodic.start(
+                system,
+                "expired-entries",
+                INTERVAL,
+                () -> delete(NodeScope.clock(system).instant()));
     }
 
     public static ExpiredEntries of(ActorSystem<?> system) {

@@ -2,6 +2,7 @@ package io.weir.node.cluster;
 
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.NodeClock;
+import io.weir.node.support.PeriodicWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,11 @@ public final class LastingCalls implements NodeCalls {
     @Override
     public NodeClock clock() {
         return calls.clock();
+    }
+
+    @Override
+    public PeriodicWork timers() {
+        return calls.timers();
     }
 
     @Override

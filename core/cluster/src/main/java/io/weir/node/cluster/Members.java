@@ -152,7 +152,9 @@ public final class Members {
 
     /** Runs the listener now, and whenever {@link #of} may return something new. It must be thread-safe and must not block. */
     public static void onChange(ActorSystem<?> system, Runnable listener) {
-        system.registerExtension(WATCH).listeners.add(new RepeatedTask("members", listener));
+        system.registerExtension(WATCH)
+                .listeners
+                .add(new RepeatedTask(NodeScope.of(system).timers(), "members", listener));
         listener.run();
     }
 

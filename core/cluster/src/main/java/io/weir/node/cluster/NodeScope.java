@@ -3,6 +3,7 @@ package io.weir.node.cluster;
 import io.weir.node.support.Mailbox;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.NodeEnvironment;
+import io.weir.node.support.PeriodicWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,6 +55,7 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     };
 
     private final NodeEnvironment environment;
+    private final PeriodicWork timers = new PeriodicWork();
     private final Map<Class<?>, Object> kept = new HashMap<>();
     private final List<Consumer<ActorSystem<?>>> listeners = new ArrayList<>();
     private final List<Mailbox> mailboxes = new CopyOnWriteArrayList<>();
@@ -91,6 +93,10 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
         return environment.clock();
     }
 
+    public PeriodicWork timers() {
+        return timers;
+    }
+
     public NodeEnvironment environment() {
         return environment;
     }
@@ -112,7 +118,7 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
 
     /** It stops when the scope is closed. */
     public Mailbox mailbox(String name) {
-        Mailbox mailbox = new Mailbox(name);
+        Mailbox mailbox = new Mailbox(name, timers);
         mailboxes.add(mailbox);
         return mailbox;
     }

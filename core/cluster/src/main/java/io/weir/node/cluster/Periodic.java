@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.support.Daemons;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.RepeatedTask;
@@ -27,6 +28,15 @@ public final class Periodic {
                 name, interval, scheduler(system, system.dispatchers().lookup(DispatcherSelector.blocking())), task);
     }
 
+    /** For a task that may block for long. Each run has a thread of its own. */
+    public static OnDemandTask onDemandOnThread(
+            ActorSystem<?> system, String name, Duration interval, BooleanSupplier task) {
+        OnDemandTask.Scheduler timer = scheduler(system);
+        OnDemandTask.Scheduler onThread =
+                (run, delay) -> timer.schedule(() -> Daemons.start("weir-" + name, run), delay);
+        return new OnDemandTask(name, interval, OnDemandTask.Scheduler.listed(timer.timers(), onThread), task);
+    }
+
     /** Sends the message once for each wake-up. */
     public static <M> OnDemandTask onDemand(ActorContext<M> actor, String name, Duration interval, M tick) {
         ActorRef<M> self = actor.getSelf();
@@ -41,14 +51,14 @@ public final class Periodic {
     }
 
     private static OnDemandTask.Scheduler scheduler(ActorSystem<?> system, ExecutionContext executor) {
-        return (task, delay) -> {
+        return OnDemandTask.Scheduler.listed(NodeScope.of(system).timers(), (task, delay) -> {
             try {
                 Cancellable scheduled = system.scheduler().scheduleOnce(delay, task, executor);
                 return scheduled::cancel;
             } catch (IllegalStateException terminated) {
                 return () -> {};
             }
-        };
+        });
     }
 
     /** Runs the task now, and after each interval until it returns false. */
@@ -74,8 +84,9 @@ public final class Periodic {
             Duration interval,
             Runnable task,
             ExecutionContext executor) {
+        PeriodicWork timers = NodeScope.of(system).timers();
         system.scheduler()
                 .scheduleWithFixedDelay(
-                        first, PeriodicWork.register(name, interval), new RepeatedTask(name, task), executor);
+                        first, timers.register(name, interval), new RepeatedTask(timers, name, task), executor);
     }
 }

@@ -3,6 +3,7 @@ package io.weir.node.cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,7 +59,7 @@ final class Subscribers implements Extension {
             }
             return Behaviors.same();
         });
-        String name = "weir-follow-" + Integer.toHexString(key.id().hashCode()) + "-" + System.nanoTime();
+        String name = "weir-follow-" + Integer.toHexString(key.id().hashCode()) + "-" + UUID.randomUUID();
         ActorRef subscriber = Adapter.toClassic(system.systemActorOf(behavior, name, Props.empty()));
         byKey.computeIfAbsent(key.id(), id -> new CopyOnWriteArrayList<>()).add(subscriber);
         replicator.tell(new Replicator.Subscribe<>(key, subscriber), subscriber);

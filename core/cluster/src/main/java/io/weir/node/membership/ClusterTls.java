@@ -122,8 +122,8 @@ public final class ClusterTls implements SSLEngineProvider {
     }
 
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
-    public void refresh() {
-        expiry.check(ExpiryLevel.end(current().chain()), Instant.now());
+    public void refresh(Instant now) {
+        expiry.check(ExpiryLevel.end(current().chain()), now);
     }
 
     @Override

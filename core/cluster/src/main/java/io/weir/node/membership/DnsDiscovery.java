@@ -1,6 +1,7 @@
 package io.weir.node.membership;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.membership.SeedBootstrap.ClusterFormation;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -52,7 +53,7 @@ final class DnsDiscovery {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             context.getLog().info("Looking for the cluster behind {}", names);
             context.getSelf().tell(Command.Look.NOW);
-            return looking(context, timers, System.nanoTime(), List.of());
+            return looking(context, timers, NodeScope.clock(context.getSystem()).nanos(), List.of());
         }));
     }
 
@@ -94,7 +95,8 @@ final class DnsDiscovery {
                     List<HostPort> nodes = found.addresses().stream()
                             .map(address -> new HostPort(text(address), self.port()))
                             .toList();
-                    Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
+                    Duration waited = Duration.ofNanos(
+                            NodeScope.clock(context.getSystem()).nanos() - sinceNanos);
                     List<HostPort> seeds = ClusterFormation.seeds(self, nodes, waited, formAfter).stream()
                             .filter(seed -> !(seed.equals(self) && knowsCluster.getAsBoolean()))
                             .toList();

@@ -3,8 +3,10 @@ package io.weir.node.membership;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
+import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -45,11 +47,12 @@ final class LogJoin {
     private final ActorSystem<?> system;
     private final NodeSettings.Cluster settings;
     private final Consumer<String> waiting;
-    private final long begunNanos = System.nanoTime();
+    private final long begunNanos;
+    private final NodeClock clock;
     /** The incarnations of the core nodes that are or were in this node's cluster. */
     private final Set<Long> fellowMembers = new HashSet<>();
 
-    private long lastWithoutLeadNanos = begunNanos;
+    private long lastWithoutLeadNanos;
     private OptionalLong rivalsSince = OptionalLong.empty();
     private OptionalLong memberSince = OptionalLong.empty();
     private boolean forced;
@@ -63,6 +66,9 @@ final class LogJoin {
     /** @param waiting gets what the node waits for, until it has joined */
     LogJoin(ActorSystem<?> system, NodeSettings.Cluster settings, boolean forced, Consumer<String> waiting) {
         this.system = system;
+        clock = NodeScope.clock(system);
+        begunNanos = clock.nanos();
+        lastWithoutLeadNanos = begunNanos;
         this.settings = settings;
         this.forced = forced;
         this.waiting = waiting;
@@ -72,7 +78,7 @@ final class LogJoin {
         Members members = Members.of(system);
         members.cores().forEach(core -> fellowMembers.add(core.uniqueAddress().longUid()));
         wasMember = wasMember || members.isServing();
-        long now = System.nanoTime();
+        long now = clock.nanos();
         if (status.self().role() != Peer.Role.LEADER) {
             lastWithoutLeadNanos = now;
         }
@@ -91,7 +97,7 @@ final class LogJoin {
     }
 
     private void search(LogStatus status) {
-        long waited = System.nanoTime() - begunNanos;
+        long waited = clock.nanos() - begunNanos;
         Optional<Peer> member = memberToJoin(status);
         boolean led = isLed(status);
         if (forced && led && !status.fellows().isEmpty()) {
@@ -109,12 +115,12 @@ final class LogJoin {
                     status.repairing().isEmpty() ? "its role: this node is no voter any more" : awaited(status, lasts),
                     lasts);
         } else if (member.isPresent()) {
-            long now = System.nanoTime();
+            long now = clock.nanos();
             memberSince = OptionalLong.of(memberSince.orElse(now));
             if (mayJoin(status, now - memberSince.getAsLong())) {
                 join(member.get().address());
             }
-        } else if (mayForm(status, System.nanoTime() - lastWithoutLeadNanos)
+        } else if (mayForm(status, clock.nanos() - lastWithoutLeadNanos)
                 && (waited > LISTEN_NANOS || hasHeardAllSeeds(status))) {
             join(status.self().address());
         } else if (forced && !led && waited > FORCE_NANOS) {

@@ -36,11 +36,12 @@ final class LoneStart {
         plan.begin(
                 scope.hasRejoined(),
                 system.settings().config().getDuration("pekko.cluster.weir.start-alone-after"),
-                System.nanoTime());
+                NodeScope.clock(system).nanos());
     }
 
     void onStatus(LogStatus status) {
-        switch (plan.next(contact(status), progress(status), System.nanoTime())) {
+        switch (plan.next(
+                contact(status), progress(status), NodeScope.clock(system).nanos())) {
             case JOIN -> joining.accept(status);
             case START_ALONE -> CoreLog.get(system).startAlone().thenAccept(this::onRead);
             case RETURN -> {
@@ -79,7 +80,7 @@ final class LoneStart {
     }
 
     private void onRead(boolean intact) {
-        plan.onRead(intact, System.nanoTime());
+        plan.onRead(intact, NodeScope.clock(system).nanos());
         if (intact) {
             LOG.warn(
                     "no majority of the voters replies. This node starts with the state on its disk, which may lack changes and revocations, and gets no new credit for quotas and budgets");

@@ -29,7 +29,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +103,7 @@ public final class Membership {
      *     leaked
      */
     public static Membership start(NodeSettings settings) {
-        return start(settings, new DurableDataAge(Instant.now(), Optional.empty()));
+        return start(settings, new DurableDataAge(NodeClock.SYSTEM.instant(), Optional.empty()));
     }
 
     /** @param durable the age of the data on this node's disk */
@@ -146,8 +145,13 @@ public final class Membership {
         EndedProcesses.watch(system);
         StalledConnections.watch(system);
         boundTransportShutdown(system);
-        MembersLog log =
-                new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
+        MembersLog log = new MembersLog(
+                settings.name(),
+                membership.members,
+                membership.members.lost,
+                LOG::info,
+                LOG::warn,
+                NodeScope.clock(system));
         // At once: a member whose process has ended is unreachable for less than a second before it is removed.
         Members.onChange(system, log::update);
         return membership;
@@ -368,7 +372,8 @@ public final class Membership {
      * is a member, before anything reads that data.
      */
     public boolean hasOutdated(DurableDataAge durable) {
-        return durable.isOutdated(members.durableDataOfOthers(), Instant.now());
+        return durable.isOutdated(
+                members.durableDataOfOthers(), NodeScope.clock(system).instant());
     }
 
     /** Only a warning: the duplicate may be this node's previous incarnation, about to be removed. */

@@ -1,6 +1,8 @@
 package io.weir.node.membership;
 
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,10 +17,12 @@ final class PauseTimer {
     private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(50);
 
     final Downing.Overload overload = new Downing.Overload(System.nanoTime());
+    private final NodeClock clock;
     private final OnDemandTask catchUp;
     private @Nullable PauseDetector detector;
 
     PauseTimer(ActorSystem<?> system) {
+        clock = NodeScope.clock(system);
         catchUp = Periodic.onDemand(system, "catch-up", CATCH_UP_INTERVAL, this::detect);
         Periodic.start(
                 system,
@@ -53,7 +57,7 @@ final class PauseTimer {
         if (detector == null) {
             return false;
         }
-        detector.tick(System.nanoTime(), System.currentTimeMillis());
+        detector.tick(System.nanoTime(), clock.millis());
         return detector.isCatchingUp();
     }
 }

@@ -5,10 +5,12 @@ import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.log.Peer;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Failures;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
@@ -186,10 +188,11 @@ final class Promotion {
 
     private void enter(Step next) {
         step = next;
-        stepNanos = System.nanoTime();
+        stepNanos = NodeScope.clock(system).nanos();
     }
 
     private boolean lasts(Duration time) {
-        return System.nanoTime() - stepNanos > time.toNanos();
+        NodeClock clock = NodeScope.clock(system);
+        return clock.isMissed(clock.nanos() - stepNanos - time.toNanos());
     }
 }

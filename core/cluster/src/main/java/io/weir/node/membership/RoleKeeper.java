@@ -5,6 +5,7 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Seating;
 import io.weir.node.cluster.decide.CorePlan;
@@ -120,7 +121,8 @@ final class RoleKeeper {
 
     void onQuestion(Question question) {
         if (question.cluster().isEmpty() || question.cluster().equals(cluster())) {
-            open.put(question.from(), new Asked(question, System.nanoTime()));
+            open.put(
+                    question.from(), new Asked(question, NodeScope.clock(system).nanos()));
             update(false);
             if (open.containsKey(question.from())) {
                 boolean hasLog = status().filter(LogStatus::hasLog).isPresent();
@@ -145,7 +147,7 @@ final class RoleKeeper {
     /** @param due the timer has run out, so edge nodes may be promoted */
     private void update(boolean due) {
         Members members = Members.of(system);
-        long now = System.nanoTime();
+        long now = NodeScope.clock(system).nanos();
         open.values().removeIf(asked -> now - asked.atNanos() > QUESTION_NANOS);
         if (!members.isUp() || members.isIsolated()) {
             seating.forget();
@@ -200,7 +202,7 @@ final class RoleKeeper {
         boolean surplus = plan.surplus(name -> members.cores().stream()
                         .anyMatch(core -> Members.name(core).equals(name) && core.hasRole(Members.AUTO_ROLE)))
                 .equals(Optional.of(Members.name(members.self())));
-        long now = System.nanoTime();
+        long now = NodeScope.clock(system).nanos();
         surplusSince = surplus ? OptionalLong.of(surplusSince.orElse(now)) : OptionalLong.empty();
         if (surplus && now - surplusSince.getAsLong() > SURPLUS_NANOS
                 || status().filter(log -> isNeedlessSuccessor(log, plan)).isPresent()) {
@@ -259,7 +261,8 @@ final class RoleKeeper {
         if (!decides || !due && asking.isEmpty()) {
             return Map.of();
         }
-        for (CorePlan.Appointment next : seating.appoint(asking, System.nanoTime())) {
+        for (CorePlan.Appointment next :
+                seating.appoint(asking, NodeScope.clock(system).nanos())) {
             if (!asking.contains(next.node())) {
                 promote(next);
             }
@@ -295,7 +298,7 @@ final class RoleKeeper {
             // After a timeout it may have accepted.
             if (Boolean.FALSE.equals(accepted)) {
                 LOG.info("{} is starting or stopping, and stays an edge node", name);
-                actor.tell(() -> seating.declined(name, System.nanoTime()));
+                actor.tell(() -> seating.declined(name, NodeScope.clock(system).nanos()));
             }
         });
     }
@@ -306,11 +309,12 @@ final class RoleKeeper {
                 nodes(members.voters().stream().filter(members.expected()::contains)),
                 nodes(members.edges().stream()
                         .filter(edge -> edge.hasRole(Members.AUTO_ROLE) && members.isReachable(edge))),
-                System.nanoTime());
+                NodeScope.clock(system).nanos());
         boolean located =
                 !CoreLog.get(system).regionOf(Members.name(members.self())).isEmpty();
-        seating.locate(located ? regions(members) : Map.of(), System.nanoTime());
-        return seating.plan(asking, System.nanoTime());
+        seating.locate(
+                located ? regions(members) : Map.of(), NodeScope.clock(system).nanos());
+        return seating.plan(asking, NodeScope.clock(system).nanos());
     }
 
     private Map<String, String> regions(Members members) {

@@ -46,7 +46,7 @@ public final class ClusterPolicyStates implements PolicyStates {
         sums = NodeScope.of(system).keep(ClusterSums.class, () -> new ClusterSums(system, clock));
         held = HeldCredit.of(system);
         values = new ExpiringValues(log, clock);
-        records = new BoundedRecords(log, clock, System::nanoTime);
+        records = new BoundedRecords(log, clock, log.clock()::nanos);
     }
 
     @Override

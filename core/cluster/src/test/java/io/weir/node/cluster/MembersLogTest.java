@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,12 @@ final class MembersLogTest {
         }
     };
     private final MembersLog log = new MembersLog(
-            "gateway-1", cluster, lost, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
+            "gateway-1",
+            cluster,
+            lost,
+            line -> lines.add("INFO " + line),
+            line -> lines.add("WARN " + line),
+            InstantSource.system());
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
         return new ClusterView.Node(name, address, status, reachable, self, false, true, "", "");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.NodeClock;
+import io.weir.node.support.PeriodicWork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ public final class LocalCalls implements NodeCalls {
     private static final ObjectMapper CBOR = new CBORMapper().registerModules(new Jdk8Module(), new JavaTimeModule());
 
     private final String name;
+    private final PeriodicWork timers = new PeriodicWork();
     private final NodeClock clock = new TestClock();
     private final Map<String, LocalCalls> nodes;
     private final Set<String> absent;
@@ -103,6 +105,11 @@ public final class LocalCalls implements NodeCalls {
     @Override
     public NodeClock clock() {
         return clock;
+    }
+
+    @Override
+    public PeriodicWork timers() {
+        return timers;
     }
 
     @Override

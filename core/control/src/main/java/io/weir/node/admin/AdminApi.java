@@ -3,6 +3,7 @@ package io.weir.node.admin;
 import static io.weir.node.admin.AdminRole.VIEWER;
 
 import io.weir.node.admin.AdminServer.AdminAddress;
+import io.weir.node.cluster.NodeScope;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -44,7 +45,7 @@ final class AdminApi {
                 .add("GET", "/v1/nodes/self", VIEWER, "this node", node::self);
         ports.resources().register(resources, ports, system);
         AdminLoginLimiter guesses = new AdminLoginLimiter(ports.limiters(), system.executionContext());
-        callers = new AdminAuthenticator(ports.tokens(), ports.issuer(), guesses, listening);
+        callers = new AdminAuthenticator(ports.tokens(), ports.issuer(), guesses, listening, NodeScope.clock(system));
         AdminHostGuard hosts = new AdminHostGuard(
                 listening.address(), listening.hosts(), listening.tls().isPresent());
         handler = new AdminRequestHandler(system, ports, hosts, callers, resources);

@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +36,7 @@ final class AdminAuthenticator {
     private static final String BEARER = "Bearer ";
 
     private final AdminToken nodeToken;
+    private final InstantSource clock;
     private final AdminTokens tokens;
     private final AdminIssuer issuer;
     private final AdminLoginLimiter failedLogins;
@@ -44,7 +45,12 @@ final class AdminAuthenticator {
     private final LongAdder wrong = new LongAdder();
 
     AdminAuthenticator(
-            AdminTokens tokens, AdminIssuer issuer, AdminLoginLimiter guesses, AdminListenerSettings listening) {
+            AdminTokens tokens,
+            AdminIssuer issuer,
+            AdminLoginLimiter guesses,
+            AdminListenerSettings listening,
+            InstantSource clock) {
+        this.clock = clock;
         this.nodeToken = listening.token();
         this.tokens = tokens;
         this.issuer = issuer;
@@ -82,7 +88,7 @@ final class AdminAuthenticator {
         String secret = said.substring(BEARER.length()).strip();
         Optional<AdminCaller> holder = holder(secret, textOf(request));
         if (holder.isEmpty()) {
-            tokens.expired(secret, Instant.now()).ifPresent(token -> attempt.from(token.name()));
+            tokens.expired(secret, clock.instant()).ifPresent(token -> attempt.from(token.name()));
         }
         return holder.isPresent()
                 ? CompletableFuture.completedFuture(holder.get())
@@ -121,7 +127,7 @@ final class AdminAuthenticator {
         if (authorization.isEmpty()) {
             return CompletableFuture.completedFuture(CertificateRoles.presented(request)
                     .filter(certificate ->
-                            Instant.now().isBefore(certificate.getNotAfter().toInstant()))
+                            clock.instant().isBefore(certificate.getNotAfter().toInstant()))
                     .isPresent());
         }
         String secret = authorization.substring(BEARER.length()).strip();
@@ -162,7 +168,7 @@ final class AdminAuthenticator {
     }
 
     private Optional<AdminCaller> holder(String secret, String address) {
-        return tokens.find(secret, Instant.now())
+        return tokens.find(secret, clock.instant())
                 .map(token -> new AdminCaller(
                         token.name(), token.part().isEmpty() ? token.role() : AdminRole.VIEWER, address, token.part()))
                 .or(() -> nodeToken.matches(secret)

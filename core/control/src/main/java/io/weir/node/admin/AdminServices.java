@@ -4,6 +4,7 @@ import io.weir.node.cluster.ClusterView;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.admin.NodeReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -39,7 +40,7 @@ public record AdminServices(
      * @param profile {@code local}, {@code static} or {@code kubernetes}
      * @param transport {@code io_uring}, {@code epoll} or {@code nio}
      * @param tls the TLS provider (BoringSSL or the JDK) and its version; the first call may load its library
-     * @param startedNanos {@link System#nanoTime} at startup
+     * @param uptime since the start of the node
      * @param listeners those currently bound
      * @param listening whether all configured listeners are bound
      * @param servesHttp3 whether a listener has open sockets for HTTP/3
@@ -50,7 +51,7 @@ public record AdminServices(
             String profile,
             String transport,
             Supplier<String> tls,
-            long startedNanos,
+            Supplier<Duration> uptime,
             Supplier<List<NodeReport.Listener>> listeners,
             BooleanSupplier listening,
             BooleanSupplier servesHttp3) {}

@@ -4,7 +4,6 @@ import io.weir.node.admin.AdminServer.AdminAddress;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.cluster.ClusterView;
 import io.weir.protocol.admin.NodeReport;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -39,7 +38,7 @@ final class NodeResource {
                 node.transport(),
                 node.tls().get(),
                 Runtime.version().toString(),
-                Duration.ofNanos(System.nanoTime() - node.startedNanos()).toSeconds(),
+                node.uptime().get().toSeconds(),
                 health.isReady(),
                 ports.config().live().revision(),
                 adminAddress.get().toString(),

@@ -1,8 +1,10 @@
 package io.weir.node.audit;
 
 import io.weir.node.admin.AuditLog;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.support.FileCheck;
+import io.weir.node.support.NodeClock;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -49,6 +51,7 @@ public final class ClusterAudit implements AuditLog {
     private static final long LINGER_MILLIS = 10;
 
     private final String node;
+    private final NodeClock clock;
     private final AuditJournal journal;
     private final ExecutionContextExecutor blocking;
     private final Scheduler scheduler;
@@ -70,6 +73,7 @@ public final class ClusterAudit implements AuditLog {
     private boolean retrying;
 
     ClusterAudit(ActorSystem<?> system, String node, AuditJournal journal, Duration retryAfter) {
+        clock = NodeScope.clock(system);
         this.node = node;
         this.scheduler = system.scheduler();
         this.retryAfter = retryAfter;
@@ -153,7 +157,7 @@ public final class ClusterAudit implements AuditLog {
     /** Returns the id; empty if the entry is lost. */
     private String add(Event event, Map<String, String> lines) {
         try {
-            String id = nextId(System.currentTimeMillis());
+            String id = nextId(clock.millis());
             boolean journaled = !event.role().equals(POLICY);
             String line = AuditLine.of(entry(id, event, journaled ? journal.last() : AuditLine.INITIAL_HASH));
             if (journaled) {

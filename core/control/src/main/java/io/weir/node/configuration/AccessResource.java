@@ -22,7 +22,7 @@ import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.ChangeChecks;
 import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.http.value.Unicode;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -44,11 +44,14 @@ public final class AccessResource implements AdminExtension {
     private static final int MAX_CHECKED = 20_000;
 
     private final ConfigService config;
+    private final InstantSource clock;
     private final StoredConsumers stored;
     private final ChangeChecks checks;
     private final Executor blocking;
 
-    public AccessResource(ConfigService config, StoredConsumers stored, ChangeChecks checks, Executor blocking) {
+    public AccessResource(
+            ConfigService config, StoredConsumers stored, ChangeChecks checks, Executor blocking, InstantSource clock) {
+        this.clock = clock;
         this.config = config;
         this.stored = stored;
         this.checks = checks;
@@ -180,6 +183,6 @@ public final class AccessResource implements AdminExtension {
         RestoredAccess.Revoked revoked = checks.revoked();
         return revoked.consumer().test(consumer.name())
                 ? Caller.ANONYMOUS
-                : Caller.of(consumer, Instant.now(), revoked.apiKey(), revoked.signatureKey());
+                : Caller.of(consumer, clock.instant(), revoked.apiKey(), revoked.signatureKey());
     }
 }

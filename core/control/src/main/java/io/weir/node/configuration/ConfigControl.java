@@ -5,6 +5,7 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.FileCheck;
@@ -15,7 +16,6 @@ import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,7 +89,7 @@ public final class ConfigControl implements ConfigService {
 
     /** Starts the automatic rollback of pending changes, and the copying of revisions that this node has missed. */
     public void watch(ClusterUsage usage) {
-        AutomaticRollback rollback = new AutomaticRollback(this, usage, calls, InstantSource.system());
+        AutomaticRollback rollback = new AutomaticRollback(this, usage, calls, NodeScope.clock(system));
         liveState.onActivate(Periodic.onDemandBlocking(
                 system, "automatic-rollback", AutomaticRollback.INTERVAL, rollback::poll)::wake);
         HistoryCopier copier = new HistoryCopier(staging.store(), calls, blocking);

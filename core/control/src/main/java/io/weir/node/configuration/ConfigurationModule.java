@@ -21,6 +21,7 @@ public final class ConfigurationModule implements NodeModule {
         admin.add(admin.provide(
                 ConfigResource.class, new ConfigResource(admin.system(), admin.config(), services, admin.blocking())));
         admin.add(new RouteResource(admin.config()));
-        admin.add(new AccessResource(admin.config(), consumers.consumers(), admin.changes(), admin.blocking()));
+        admin.add(new AccessResource(
+                admin.config(), consumers.consumers(), admin.changes(), admin.blocking(), admin.clock()));
     }
 }

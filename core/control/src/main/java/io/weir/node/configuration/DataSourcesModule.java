@@ -9,7 +9,6 @@ import io.weir.node.state.DataSources;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.WatchedFiles;
-import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -31,7 +30,10 @@ public final class DataSourcesModule implements NodeModule {
             }
         });
         OnDemandTask polling = Periodic.onDemandBlocking(
-                node.system(), "data-sources", WatchedFiles.INTERVAL, () -> sources.poll(Instant.now()));
+                node.system(),
+                "data-sources",
+                WatchedFiles.INTERVAL,
+                () -> sources.poll(node.clock().instant()));
         AtomicBoolean reported = new AtomicBoolean();
         node.snapshots().onActivate(snapshot -> {
             if (snapshot.revision() > 0) {

@@ -33,7 +33,7 @@ public final class NodeContext {
     private final List<Supplier<CompletionStage<?>>> beforeFirstRevision = new CopyOnWriteArrayList<>();
     private final List<Supplier<CompletionStage<?>>> beforePromotion = new CopyOnWriteArrayList<>();
     private final List<RevisionCheck> revisionChecks = new CopyOnWriteArrayList<>();
-    private final List<Supplier<Optional<String>>> warnings = new CopyOnWriteArrayList<>();
+    private final List<Supplier<List<String>>> warnings = new CopyOnWriteArrayList<>();
     private volatile NodeServices services;
 
     /** Examines what a revision needs outside of its snapshot. May block. */
@@ -127,7 +127,11 @@ public final class NodeContext {
 
     /** For something that is wrong with this node. {@code weir status} shows it on all nodes. */
     public void addWarning(Supplier<Optional<String>> warning) {
-        warnings.add(warning);
+        addWarnings(() -> warning.get().stream().toList());
+    }
+
+    public void addWarnings(Supplier<List<String>> several) {
+        warnings.add(several);
     }
 
     public List<String> warnings() {

@@ -5,6 +5,7 @@ import io.weir.node.admin.AdminTokens;
 import io.weir.node.admin.AdminTokens.Token;
 import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.support.ReplicationResult;
@@ -67,7 +68,7 @@ public final class ClusterTokens implements AdminTokens {
      */
     public void announce(String node, byte[] digest) {
         byte[] salt = bytes(SALT_BYTES);
-        Instant started = Instant.now();
+        Instant started = NodeScope.clock(system).instant();
         Member self = Members.of(system).self();
         String edge = Members.isCore(self) ? "" : Members.id(self);
         ExpiredEntries.of(system).watch(entries, ofNodes::ended);
@@ -76,7 +77,14 @@ public final class ClusterTokens implements AdminTokens {
                 "node-token",
                 Duration.ZERO,
                 NodeTokens.ANNOUNCED_EVERY,
-                () -> entries.publish(NODE_ID + node, NodeTokens.text(edge, digest, salt, started, Instant.now())),
+                () -> entries.publish(
+                        NODE_ID + node,
+                        NodeTokens.text(
+                                edge,
+                                digest,
+                                salt,
+                                started,
+                                NodeScope.clock(system).instant())),
                 system.executionContext());
     }
 
@@ -118,7 +126,7 @@ public final class ClusterTokens implements AdminTokens {
             String name, AdminRole role, Optional<Instant> expires, String by, String part) {
         String id = HexFormat.of().formatHex(bytes(ID_BYTES));
         String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(SECRET_BYTES));
-        Token token = new Token(id, name, role, Instant.now(), expires, by, Optional.empty(), part);
+        Token token = new Token(id, name, role, NodeScope.clock(system).instant(), expires, by, Optional.empty(), part);
         return entries.put(id, TokenCodec.of(token, Sha256.of(secret)))
                 .thenApply(spread -> new Issued(token, PREFIX + id + '_' + secret, spread));
     }

@@ -12,6 +12,7 @@ import io.weir.node.admin.AdminTokens;
 import io.weir.node.admin.AdminTokens.Token;
 import io.weir.node.admin.JsonBody;
 import io.weir.node.cluster.ClusterView;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.configuration.PartAccess;
 import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.TokensReport;
@@ -69,7 +70,8 @@ public final class TokenResource implements AdminExtension {
                     .orElseThrow(() -> AdminException.badRequest("name", "The name is invalid.", NAMES));
             AdminRole role = AdminRole.of(body.text("role", MAX_NAME_LENGTH, ROLES))
                     .orElseThrow(() -> AdminException.badRequest("role", "There is no such role.", ROLES));
-            Optional<Instant> expires = body.future("expires", Instant.now());
+            Optional<Instant> expires =
+                    body.future("expires", NodeScope.clock(system).instant());
             String part = body.optional("part", MAX_PART_LENGTH, ValueParsers.NAME)
                     .map(PartAccess::name)
                     .orElse("");
@@ -147,7 +149,7 @@ public final class TokenResource implements AdminExtension {
                             id,
                             spread.applied(),
                             spread.missing(),
-                            Instant.now().toString()));
+                            NodeScope.clock(system).instant().toString()));
         });
     }
 

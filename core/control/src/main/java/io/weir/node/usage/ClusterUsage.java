@@ -74,12 +74,10 @@ public final class ClusterUsage implements AutoCloseable {
     private final CrashLog crashes;
     private final UsageReplicator replicator;
     private final CursorPull<UsageStore.Cursor> copies;
-    private final OnDemandTask draining = new OnDemandTask("usage-count", DRAIN, counting.scheduler(), this::drain);
-    private final OnDemandTask compaction =
-            new OnDemandTask("usage-compaction", COMPACT, reports.scheduler(), this::compactNow);
+    private final OnDemandTask draining;
+    private final OnDemandTask compaction;
     private final Optional<DailyUsage> daily;
-    private final OnDemandTask writing =
-            new OnDemandTask("usage-daily", WRITE_DAILY, counting.scheduler(), this::writeDaily);
+    private final OnDemandTask writing;
     private final Function<Query, CompletionStage<UsageReport>> complete;
     private final Function<Query, CompletionStage<UsageReport>> stored;
     private final ConsumerKeys consumerKeys;
@@ -247,14 +245,17 @@ public final class ClusterUsage implements AutoCloseable {
             throws IOException {
         this.consumerKeys = consumerKeys;
         this.daily = daily;
-        calls.serve(FLUSH, any -> flushDaily());
         this.calls = calls;
+        draining = new OnDemandTask("usage-count", DRAIN, counting.scheduler(calls.timers()), this::drain);
+        compaction = new OnDemandTask("usage-compaction", COMPACT, reports.scheduler(calls.timers()), this::compactNow);
+        writing = new OnDemandTask("usage-daily", WRITE_DAILY, counting.scheduler(calls.timers()), this::writeDaily);
         this.clock = clock;
+        calls.serve(FLUSH, any -> flushDaily());
         collector = new UsageCollector(clock, daily, region);
         store = new UsageStore(folder, maxBytes, clock);
         replicator = new UsageReplicator(collector, store, calls, disk, this::compactSoon);
         crashes = new CrashLog(folder, calls, disk, clock);
-        copies = new CursorPull<>(COPY, calls, disk.scheduler(), replicator);
+        copies = new CursorPull<>(COPY, calls, disk.scheduler(calls.timers()), replicator);
         store.onDamage(() -> disk.call(Executors.callable(this::fetchAgain)));
         complete = calls.onCore(REPORT, this::reportHere);
         stored = calls.onCore(

@@ -16,6 +16,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,12 @@ public final class NameCheck {
             Dimension.API, Dimension.VERSION, Dimension.ROUTE, Dimension.UPSTREAM, Dimension.CONSUMER, Dimension.KEY);
 
     private final ConfigService config;
+    private final InstantSource clock;
     private final ClusterUsage usage;
     private final StoredConsumers stored;
 
-    public NameCheck(ConfigService config, ClusterUsage usage, StoredConsumers stored) {
+    public NameCheck(ConfigService config, ClusterUsage usage, StoredConsumers stored, InstantSource clock) {
+        this.clock = clock;
         this.stored = stored;
         this.config = config;
         this.usage = usage;
@@ -80,7 +83,7 @@ public final class NameCheck {
                 + (dimension == Dimension.ROUTE && !versions.isEmpty()
                         ? "; this API has the routes " + String.join(", ", versions)
                         : Suggestion.didYouMean(name, configured));
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         Instant recent = now.minus(RECENT);
         return usage.report(new ClusterUsage.Query(
                         from.isBefore(recent) ? from : recent,

@@ -11,8 +11,6 @@ import io.weir.node.feature.NodeModule;
 import io.weir.node.state.Spending;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 
 /** Counts the requests and the spending of all nodes. */
@@ -21,13 +19,14 @@ public final class UsageModule implements NodeModule {
     public void start(NodeContext node) throws IOException {
         NodeScope scope = NodeScope.of(node.system());
         ClusterUsage usage = node.provide(ClusterUsage.class, scope.keep(ClusterUsage.class, () -> startUsage(node)));
-        AbsentNodes.get(node.system()).onLost((name, id) -> usage.onLost(name, id, Instant.now()));
+        AbsentNodes.get(node.system())
+                .onLost((name, id) -> usage.onLost(name, id, node.clock().instant()));
         usage.registerMetrics(node.metrics());
         node.beforePromotion(usage::catchUp);
         ClusterSpending spending = scope.keep(
                 ClusterSpending.class,
                 () -> new ClusterSpending(
-                        node.system(), node.lasting().calls(), node.get(ConsumerKeys.class), InstantSource.system()));
+                        node.system(), node.lasting().calls(), node.get(ConsumerKeys.class), node.clock()));
         node.provide(Spending.class, spending);
         node.provide(SpendReports.class, spending);
     }
@@ -40,10 +39,10 @@ public final class UsageModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         ClusterUsage usage = admin.get(ClusterUsage.class);
-        NameCheck names =
-                admin.provide(NameCheck.class, new NameCheck(admin.config(), usage, admin.get(StoredConsumers.class)));
-        admin.add(new UsageResource(usage, names, InstantSource.system()));
-        admin.add(new SpendResource(admin.get(SpendReports.class), InstantSource.system()));
+        NameCheck names = admin.provide(
+                NameCheck.class, new NameCheck(admin.config(), usage, admin.get(StoredConsumers.class), admin.clock()));
+        admin.add(new UsageResource(usage, names, admin.clock()));
+        admin.add(new SpendResource(admin.get(SpendReports.class), admin.clock()));
     }
 
     private static ClusterUsage startUsage(NodeContext node) throws IOException {
@@ -52,8 +51,8 @@ public final class UsageModule implements NodeModule {
                 folder,
                 node.settings().usageMaxBytes(),
                 node.lasting().calls(),
-                InstantSource.system(),
-                Optional.of(new DailyUsage(folder, ClusterLog.get(node.system()), InstantSource.system())),
+                node.clock(),
+                Optional.of(new DailyUsage(folder, ClusterLog.get(node.system()), node.clock())),
                 node.get(ConsumerKeys.class),
                 node.settings().region());
         usage.start();

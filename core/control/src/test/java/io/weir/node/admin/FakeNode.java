@@ -24,6 +24,7 @@ import io.weir.node.usage.SpendReports;
 import io.weir.protocol.admin.NodeReport;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,7 @@ public final class FakeNode implements ClusterView, ConfigService {
                 "static",
                 "epoll",
                 () -> "BoringSSL",
-                System.nanoTime(),
+                () -> Duration.ZERO,
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
                 () -> listening,
                 () -> false);

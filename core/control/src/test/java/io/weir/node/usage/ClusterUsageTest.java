@@ -14,7 +14,6 @@ import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.usage.ClusterUsage.Query;
 import io.weir.node.usage.ClusterUsage.Selection;
 import io.weir.node.usage.ClusterUsage.Step;
-import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.UsageReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -309,9 +308,7 @@ class ClusterUsageTest {
             node.loop.accept(request("r" + i / 10_000, "c" + i % 10_000, 200, 1));
             node.loop.accept(request("busy", "big", 200, 1));
         }
-        // On a busy machine, so many take longer to store than a report waits for a node.
-        Await.until(
-                () -> "a report with all requests", () -> report(node).total().requests() == 200_000);
+        assertThat(report(node).total().requests()).isEqualTo(200_000);
         assertThat(report(node, Dimension.CONSUMER).rows().stream().skip(1))
                 .hasSize(10_000)
                 .allMatch(row -> row.figures().requests() == 10);

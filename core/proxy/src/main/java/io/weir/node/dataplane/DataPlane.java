@@ -36,6 +36,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.support.NodeClock;
+import io.weir.node.support.PeriodicWork;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -97,7 +98,7 @@ public final class DataPlane implements EndpointObservations, Probes {
                     recorders.forLoop(index),
                     endpoint -> ejectionListeners.forEach(listener -> listener.accept(endpoint)),
                     settings.clock);
-            loop.start(settings.maxLag);
+            loop.start(settings.maxLag, settings.timers);
             traffic.add(new LoopExchanges(loop, gates, tls.certificates(), maxRequests / settings.loops));
         }
         traffic.forEach(one -> sockets.onScarcity(one.pools()::closeSomeIdle));
@@ -149,7 +150,8 @@ public final class DataPlane implements EndpointObservations, Probes {
             NetworkMemory memory,
             NodeCapacity capacity,
             Duration maxLag,
-            NodeClock clock) {}
+            NodeClock clock,
+            PeriodicWork timers) {}
 
     /** @throws IllegalStateException if the requested transport is unavailable */
     public static DataPlane start(

@@ -136,7 +136,7 @@ final class WhatIf {
     }
 
     /** The consumers that the candidate removes, or leaves none of their valid API keys. */
-    private static Set<String> lockedOut(GatewayConfig live, GatewayConfig candidate) {
+    private Set<String> lockedOut(GatewayConfig live, GatewayConfig candidate) {
         Map<String, List<String>> kept = keys(candidate);
         Map<String, List<String>> lost = keys(live);
         lost.entrySet()
@@ -171,8 +171,8 @@ final class WhatIf {
                 .collect(Collectors.joining(", "));
     }
 
-    private static Map<String, List<String>> keys(GatewayConfig document) {
-        Instant now = Instant.now();
+    private Map<String, List<String>> keys(GatewayConfig document) {
+        Instant now = calls.clock().instant();
         Map<String, List<String>> keys = new HashMap<>();
         document.consumers()
                 .forEach(consumer -> keys.put(

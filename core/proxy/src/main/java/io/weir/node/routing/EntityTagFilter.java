@@ -9,6 +9,7 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.HttpDate;
 import io.weir.protocol.http.value.MarkedTags;
+import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,11 @@ public final class EntityTagFilter implements Filter {
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("if-unmodified-since");
 
     private final String digest;
+    private final InstantSource clock;
 
     /** @param digest of the rules, {@link MarkedTags#DIGEST_LENGTH} characters */
-    public EntityTagFilter(String digest) {
+    public EntityTagFilter(String digest, InstantSource clock) {
+        this.clock = clock;
         this.digest = digest;
     }
 
@@ -43,7 +46,7 @@ public final class EntityTagFilter implements Filter {
             rewritePrecondition(exchange, IF_NONE_MATCH);
         }
         rewritePrecondition(exchange, IF_MATCH);
-        exchange.response().translate(() -> new Marking(digest));
+        exchange.response().translate(() -> new Marking(digest, clock));
         return Outcome.CONTINUE;
     }
 
@@ -94,12 +97,12 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    private record Marking(String digest) implements ResponseTranslation {
+    private record Marking(String digest, InstantSource clock) implements ResponseTranslation {
         @Override
         public void onHead(ParsedResponse head, Response to) {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             @Nullable String changed = lines.value("last-modified");
-            long date = changed == null ? HttpDate.NONE : HttpDate.parse(changed, System.currentTimeMillis() / 1000);
+            long date = changed == null ? HttpDate.NONE : HttpDate.parse(changed, clock.millis() / 1000);
             String marked = MarkedTags.mark(lines.value("etag"), date, digest);
             to.passThrough(head.status(), (marked == null ? lines : lines.set("ETag", marked)).bytes());
         }

@@ -84,7 +84,9 @@ final class FilterChain implements CoreModule.CoreGateway {
                         ports.services().get(DataSources.class).of(document));
         factories.anyRoute(
                 Stage.ENTITY_TAGS,
-                route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
+                route -> route.changeResponses()
+                        ? Optional.of(new EntityTagFilter(route.digest(), clock()))
+                        : Optional.empty());
         modules.forEach(module -> module.addFilters(factories, this));
         document.policies().forEach(policy -> factories.require(policy.getClass()));
         if (!document.webhooks().isEmpty()) {

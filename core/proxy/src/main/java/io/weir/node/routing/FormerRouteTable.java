@@ -9,6 +9,7 @@ import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.Snapshot;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.RequestHead;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,8 +67,8 @@ public final class FormerRouteTable implements FormerRoutes {
     }
 
     @Override
-    public @Nullable Former match(RequestHead head) {
-        long nowMillis = System.currentTimeMillis();
+    public @Nullable Former match(RequestHead head, InstantSource clock) {
+        long nowMillis = clock.millis();
         int found =
                 isRecent(entries.get(0).getValue(), nowMillis) ? table.match(head, new RouteMatch()) : RouteTable.NONE;
         return found >= 0 && isRecent(entries.get(found).getValue(), nowMillis)

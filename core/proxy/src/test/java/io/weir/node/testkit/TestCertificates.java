@@ -7,6 +7,7 @@ import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.TicketKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +71,7 @@ public final class TestCertificates implements Certificates {
     }
 
     public TlsResources ports(TlsEngine engine, TicketKeys tickets) {
-        return new TlsResources(() -> engine, this, tickets, ref -> Files.readAllBytes(Path.of(ref.name())));
+        return new TlsResources(
+                () -> engine, this, tickets, ref -> Files.readAllBytes(Path.of(ref.name())), InstantSource.system());
     }
 }

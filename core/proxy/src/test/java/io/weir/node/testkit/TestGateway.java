@@ -35,10 +35,12 @@ import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.support.NodeClock;
+import io.weir.node.support.PeriodicWork;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -151,7 +153,15 @@ public final class TestGateway implements AutoCloseable {
                 change.apply(FakePorts.compiler(statuses, limiters, resolver, tls.certificates(), backendTls)
                         .with(NodeClock.class, clock)));
         plane = DataPlane.start(
-                new DataPlane.Settings(transport, loops, 0, resources.memory(), resources.capacity(), MAX_LAG, clock),
+                new DataPlane.Settings(
+                        transport,
+                        loops,
+                        0,
+                        resources.memory(),
+                        resources.capacity(),
+                        MAX_LAG,
+                        clock,
+                        new PeriodicWork()),
                 snapshots,
                 new EndpointPickers(FakePorts.PLAIN_COOKIES, "here"),
                 recorders == null ? loop -> new Recording() : recorders,
@@ -274,7 +284,11 @@ public final class TestGateway implements AutoCloseable {
 
     private static TlsResources tls(Certificates certificates) {
         return new TlsResources(
-                TlsEngine::best, certificates, TicketKeys.NODE_LOCAL, new LocalSecrets(Path.of(""), System.getenv()));
+                TlsEngine::best,
+                certificates,
+                TicketKeys.NODE_LOCAL,
+                new LocalSecrets(Path.of(""), System.getenv()),
+                InstantSource.system());
     }
 
     /** With one loop, and addresses for the names of endpoints. */

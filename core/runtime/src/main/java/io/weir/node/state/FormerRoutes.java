@@ -1,6 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.protocol.http.RequestHead;
+import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface FormerRoutes {
     FormerRoutes NONE = new FormerRoutes() {
         @Override
-        public @Nullable Former match(RequestHead head) {
+        public @Nullable Former match(RequestHead head, InstantSource clock) {
             return null;
         }
 
@@ -26,7 +27,7 @@ public interface FormerRoutes {
 
     /** The route that a request without one would have had. Allocates. */
     @Nullable
-    Former match(RequestHead head);
+    Former match(RequestHead head, InstantSource clock);
 
     /** Its latest change. */
     Optional<Former> named(String route);

@@ -1,6 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.node.support.NodeClock;
+import io.weir.node.support.PeriodicWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,9 @@ public interface NodeCalls {
 
     /** This node's clock, which also watches the timeouts of calls. */
     NodeClock clock();
+
+    /** This node's timers. */
+    PeriodicWork timers();
 
     /** This node's name. */
     String self();

@@ -26,6 +26,7 @@ public final class Mailbox implements Executor {
     private static final int BATCH = 100;
 
     private final Thread thread;
+    private final OnDemandTask.Scheduler scheduler;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final NavigableMap<Due, Runnable> timers =
             new ConcurrentSkipListMap<>(Comparator.comparingLong(Due::nanos).thenComparingLong(Due::number));
@@ -41,7 +42,8 @@ public final class Mailbox implements Executor {
     /** @param nanos since the origin */
     private record Due(long nanos, long number) {}
 
-    public Mailbox(String name) {
+    public Mailbox(String name, PeriodicWork listed) {
+        scheduler = OnDemandTask.Scheduler.listed(listed, this::schedule);
         thread = Daemons.named(name).newThread(this::work);
     }
 
@@ -55,7 +57,7 @@ public final class Mailbox implements Executor {
 
     /** Its tasks run on the same thread. */
     public OnDemandTask.Scheduler scheduler() {
-        return this::schedule;
+        return scheduler;
     }
 
     private Runnable schedule(Runnable task, Duration delay) {

@@ -25,22 +25,41 @@ public final class OnDemandTask {
         /** Returns what cancels the task. */
         Runnable schedule(Runnable task, Duration delay);
 
-        static Scheduler of(ScheduledExecutorService thread) {
-            return (task, delay) -> {
+        /** Where its periodic tasks are listed. Those of a plain function are listed nowhere: a node uses {@link #listed}. */
+        default PeriodicWork timers() {
+            return new PeriodicWork();
+        }
+
+        static Scheduler listed(PeriodicWork timers, Scheduler plain) {
+            return new Scheduler() {
+                @Override
+                public Runnable schedule(Runnable task, Duration delay) {
+                    return plain.schedule(task, delay);
+                }
+
+                @Override
+                public PeriodicWork timers() {
+                    return timers;
+                }
+            };
+        }
+
+        static Scheduler of(ScheduledExecutorService thread, PeriodicWork timers) {
+            return listed(timers, (task, delay) -> {
                 try {
                     Future<?> scheduled = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
                     return () -> scheduled.cancel(false);
                 } catch (RejectedExecutionException shutDown) {
                     return () -> {};
                 }
-            };
+            });
         }
     }
 
     private final AtomicInteger state = new AtomicInteger(IDLE);
     private final Duration interval;
     private final Scheduler scheduler;
-    private final PeriodicWork work;
+    private final PeriodicWork.Timer work;
     private final Runnable task;
     private boolean again;
 
@@ -50,8 +69,8 @@ public final class OnDemandTask {
     public OnDemandTask(String name, Duration interval, Scheduler scheduler, BooleanSupplier task) {
         this.interval = interval;
         this.scheduler = scheduler;
-        this.work = PeriodicWork.of(name, interval);
-        this.task = new RepeatedTask(name, () -> again = task.getAsBoolean());
+        this.work = scheduler.timers().of(name, interval);
+        this.task = new RepeatedTask(scheduler.timers(), name, () -> again = task.getAsBoolean());
     }
 
     /** Causes a run within the interval. While the task keeps running, this neither locks nor allocates. */

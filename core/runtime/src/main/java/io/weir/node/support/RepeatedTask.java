@@ -12,13 +12,13 @@ public final class RepeatedTask implements Runnable {
 
     private final String name;
     private final Runnable task;
-    private final PeriodicWork work;
+    private final PeriodicWork.Timer work;
     private final LogThrottle warnings = new LogThrottle();
 
-    public RepeatedTask(String name, Runnable task) {
+    public RepeatedTask(PeriodicWork timers, String name, Runnable task) {
         this.name = name;
         this.task = task;
-        this.work = PeriodicWork.of(name);
+        this.work = timers.of(name);
     }
 
     @Override

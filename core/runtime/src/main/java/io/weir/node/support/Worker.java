@@ -36,8 +36,8 @@ public final class Worker {
                         thread);
     }
 
-    public OnDemandTask.Scheduler scheduler() {
-        return OnDemandTask.Scheduler.of(thread);
+    public OnDemandTask.Scheduler scheduler(PeriodicWork timers) {
+        return OnDemandTask.Scheduler.of(thread, timers);
     }
 
     private void log(Exception failure) {

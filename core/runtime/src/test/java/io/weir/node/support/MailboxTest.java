@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MailboxTest {
-    private final Mailbox mailbox = new Mailbox("test-mailbox");
+    private final Mailbox mailbox = new Mailbox("test-mailbox", new PeriodicWork());
     private final List<String> ran = new CopyOnWriteArrayList<>();
     private int count;
 

@@ -16,16 +16,17 @@ class OnDemandTaskTest {
 
     private final List<Scheduled> scheduled = new ArrayList<>();
     private BooleanSupplier work = () -> false;
+    private final PeriodicWork timers = new PeriodicWork();
     private int runs;
 
     private final OnDemandTask timer = new OnDemandTask(
             "on-demand-test",
             INTERVAL,
-            (task, delay) -> {
+            OnDemandTask.Scheduler.listed(timers, (task, delay) -> {
                 Scheduled entry = new Scheduled(task, delay);
                 scheduled.add(entry);
                 return () -> scheduled.remove(entry);
-            },
+            }),
             () -> {
                 runs++;
                 return work.getAsBoolean();
@@ -42,10 +43,10 @@ class OnDemandTaskTest {
         assertThat(scheduled).isEmpty();
         timer.wake();
         timer.wake();
-        assertThat(PeriodicWork.all()).containsEntry("on-demand-test", INTERVAL);
+        assertThat(timers.all()).containsEntry("on-demand-test", INTERVAL);
         runAll();
         assertThat(runs).isOne();
-        assertThat(PeriodicWork.all()).doesNotContainKey("on-demand-test");
+        assertThat(timers.all()).doesNotContainKey("on-demand-test");
     }
 
     @Test

@@ -20,7 +20,8 @@ final class RepeatedTaskTest {
                 runs.incrementAndGet();
                 throw new InternalError("Too many open files");
             };
-            scheduler.scheduleWithFixedDelay(new RepeatedTask("files", failing), 0, 1, TimeUnit.MILLISECONDS);
+            scheduler.scheduleWithFixedDelay(
+                    new RepeatedTask(new PeriodicWork(), "files", failing), 0, 1, TimeUnit.MILLISECONDS);
             Await.until(() -> "repeated", () -> runs.get() > 3);
             assertThat(log.lines())
                     .filteredOn(line -> line.contains("files failed"))

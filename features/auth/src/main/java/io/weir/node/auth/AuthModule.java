@@ -35,7 +35,6 @@ import io.weir.node.support.ReplicationResult;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
 import io.weir.policy.api.Stage;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -136,8 +135,7 @@ public final class AuthModule implements NodeModule {
         RevocationService revocations = admin.get(RevocationService.class);
         StoredConsumers stored = admin.get(StoredConsumers.class);
         admin.add(admin.get(LoginResource.class));
-        admin.add(new KeysResource(
-                admin.config(), revocations, admin.get(ClusterUsage.class), stored, InstantSource.system()));
+        admin.add(new KeysResource(admin.config(), revocations, admin.get(ClusterUsage.class), stored, admin.clock()));
         admin.add(new RevocationResource(
                 admin.system(), admin.config(), revocations, admin.get(NameCheck.class), stored));
         Function<Revocations.Kind, Predicate<String>> revoked =

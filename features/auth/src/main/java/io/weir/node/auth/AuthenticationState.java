@@ -9,8 +9,10 @@ import io.weir.node.auth.BasicAuthenticator.PasswordChecks;
 import io.weir.node.auth.token.SignatureProvider;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.BoundedWork;
 import java.lang.ref.WeakReference;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ public final class AuthenticationState {
     private final PasswordChecks passwords;
     private final BoundedWork signatures;
     private final Limiters limiters;
+    private final InstantSource clock;
     private final FailedLoginLimiter.Memory counted;
     private final Revocations revocations;
     private final StoredConsumers stored;
@@ -40,13 +43,15 @@ public final class AuthenticationState {
         passwords = new PasswordChecks(ports.workers());
         signatures = new BoundedWork(ports.workers(), SignatureProvider.MAX_THREADS, MAX_WAITING);
         limiters = ports.limiters();
+        clock = ports.services().get(NodeClock.class);
         counted = ports.services().get(FailedLoginLimiter.Memory.class);
     }
 
     /** Indexes the consumers of a revision. Only those that differ from the previous call are compiled. */
     public ConsumerIndex consumers(List<Consumer> consumers) {
         ConsumerIndex known = previous.get();
-        ConsumerIndex index = known == null ? new ConsumerIndex(consumers, revocations, stored) : known.with(consumers);
+        ConsumerIndex index =
+                known == null ? new ConsumerIndex(consumers, revocations, stored, clock) : known.with(consumers);
         previous = new WeakReference<>(index);
         return index;
     }

@@ -108,7 +108,7 @@ final class Authenticators {
                 read = read(certificate);
                 seen.put(certificate, read);
             }
-            return System.currentTimeMillis() <= read.endMillis() ? read.result() : Result.WRONG;
+            return exchange.clock().millis() <= read.endMillis() ? read.result() : Result.WRONG;
         }
 
         private Read read(X509Certificate certificate) {

@@ -15,6 +15,7 @@ import io.weir.protocol.http.value.QueryBytes;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -47,6 +48,7 @@ public final class ConsumerIndex {
     private final ApiKeyIndex index;
     private final Key[] keys;
     private final StoredConsumers stored;
+    private final InstantSource clock;
 
     /** For each configured key, the last version of the stored consumers at which none of them replaced it, plus 1. */
     private final AtomicLongArray checked;
@@ -66,11 +68,11 @@ public final class ConsumerIndex {
             return ((Result.ValidCredential) result).identity();
         }
 
-        boolean isTimely() {
+        boolean isTimely(InstantSource clock) {
             if (notBeforeMillis == Long.MIN_VALUE && expiresMillis == Long.MAX_VALUE) {
                 return true;
             }
-            long now = System.currentTimeMillis();
+            long now = clock.millis();
             return now >= notBeforeMillis && now < expiresMillis;
         }
     }
@@ -83,16 +85,21 @@ public final class ConsumerIndex {
 
     private record Compiled(Consumer consumer, ConsumerPlan plan, List<Key> keys) {}
 
-    public ConsumerIndex(List<Consumer> consumers, Revocations revocations) {
-        this(consumers, revocations, StoredConsumers.NONE);
+    public ConsumerIndex(List<Consumer> consumers, Revocations revocations, InstantSource clock) {
+        this(consumers, revocations, StoredConsumers.NONE, clock);
     }
 
-    ConsumerIndex(List<Consumer> consumers, Revocations revocations, StoredConsumers stored) {
-        this(consumers, revocations, stored, Map.of());
+    ConsumerIndex(List<Consumer> consumers, Revocations revocations, StoredConsumers stored, InstantSource clock) {
+        this(consumers, revocations, stored, clock, Map.of());
     }
 
     private ConsumerIndex(
-            List<Consumer> consumers, Revocations revocations, StoredConsumers stored, Map<String, Compiled> previous) {
+            List<Consumer> consumers,
+            Revocations revocations,
+            StoredConsumers stored,
+            InstantSource clock,
+            Map<String, Compiled> previous) {
+        this.clock = clock;
         this.revocations = revocations;
         this.stored = stored;
         recent = new StoredKeys<>(stored, this::storedKey);
@@ -117,7 +124,7 @@ public final class ConsumerIndex {
 
     /** The index of another revision, which shares the unchanged consumers with this one. */
     ConsumerIndex with(List<Consumer> consumers) {
-        return consumers.equals(all) ? this : new ConsumerIndex(consumers, revocations, stored, byName);
+        return consumers.equals(all) ? this : new ConsumerIndex(consumers, revocations, stored, clock, byName);
     }
 
     private Compiled compile(Consumer consumer) {
@@ -139,7 +146,7 @@ public final class ConsumerIndex {
                 Set.copyOf(key.scopes()),
                 Map.of(),
                 owner.requestLines(),
-                lifetime(owner.consumer(), holder -> hasValidKey(holder, key.sha256()))
+                lifetime(owner.consumer(), hasValidKey(key.sha256(), clock))
                         .and(revocations.lifetime(Revocations.Kind.API_KEY, key.sha256()))
                         .until(end));
         return new Key(
@@ -166,10 +173,11 @@ public final class ConsumerIndex {
         return null;
     }
 
-    private static boolean hasValidKey(Consumer holder, String sha256) {
-        return holder.apiKeys().stream()
+    /** Static, so that the result does not refer to the index. */
+    private static Predicate<Consumer> hasValidKey(String sha256, InstantSource clock) {
+        return holder -> holder.apiKeys().stream()
                 .anyMatch(key -> key.sha256().equals(sha256)
-                        && key.expires().map(Instant.now()::isBefore).orElse(true));
+                        && key.expires().map(clock.instant()::isBefore).orElse(true));
     }
 
     /** Of a stored or configured consumer. It ends when the consumer no longer passes {@code hasCredential}. */
@@ -334,7 +342,7 @@ public final class ConsumerIndex {
         if (isValid(key)) {
             return key.result;
         }
-        return key.isTimely() ? Result.InvalidCredential.because(DenialReason.REVOKED) : Result.WRONG;
+        return key.isTimely(clock) ? Result.InvalidCredential.because(DenialReason.REVOKED) : Result.WRONG;
     }
 
     private @Nullable Key find(byte[] buffer, int start, int end) {
@@ -420,6 +428,6 @@ public final class ConsumerIndex {
     }
 
     private boolean isValid(Key key) {
-        return key.isTimely() && !revocations.isRevoked(Revocations.Kind.API_KEY, key.sha256);
+        return key.isTimely(clock) && !revocations.isRevoked(Revocations.Kind.API_KEY, key.sha256);
     }
 }

@@ -56,9 +56,10 @@ final class HmacAuthenticator implements Authenticator {
         int end = (int) range;
         HmacInput input = HmacInput.parse(head.text(start, end));
         SignedRequest request = new SignedRequest(head, exchange.isSecure());
-        byte[] base = input != null && terms.accept(input, request, System.currentTimeMillis() / 1000)
-                ? input.base(request)
-                : null;
+        byte[] base =
+                input != null && terms.accept(input, request, exchange.clock().millis() / 1000)
+                        ? input.base(request)
+                        : null;
         if (input == null || base == null) {
             return Result.WRONG;
         }

@@ -78,7 +78,7 @@ final class SignatureAuthenticator implements Authenticator {
 
     private Result authenticate(
             FilterContext exchange, AuthCallback later, SignedRequest request, SignatureInput input) {
-        byte[] base = terms.accept(input, request, System.currentTimeMillis() / 1000)
+        byte[] base = terms.accept(input, request, exchange.clock().millis() / 1000)
                 ? SignatureBase.of(input, request)
                 : null;
         if (base == null) {

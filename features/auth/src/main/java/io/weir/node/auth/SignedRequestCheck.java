@@ -7,6 +7,7 @@ import io.weir.node.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.auth.SignatureKeys.Candidates;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.FilterContext;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,6 +45,7 @@ final class SignedRequestCheck {
     private final BoundedWork work;
     private final ReplayDetector replays;
     private final Claim claim;
+    private final InstantSource clock;
 
     SignedRequestCheck(FilterContext exchange, AuthCallback later, AuthenticatorContext parts, Claim claim) {
         this.exchange = exchange;
@@ -51,6 +53,7 @@ final class SignedRequestCheck {
         this.work = parts.state().signatures();
         this.replays = parts.ports().replays();
         this.claim = claim;
+        this.clock = exchange.clock();
     }
 
     Result begin() {
@@ -58,10 +61,10 @@ final class SignedRequestCheck {
     }
 
     private Result verify() {
-        Result known = claim.candidates().verify(claim.base(), claim.signature(), System.currentTimeMillis());
+        Result known = claim.candidates().verify(claim.base(), claim.signature(), clock.millis());
         List<byte[]> others = known == null ? claim.otherBases().get() : List.of();
         for (int i = 0; known == null && i < others.size(); i++) {
-            known = claim.candidates().verify(others.get(i), claim.signature(), System.currentTimeMillis());
+            known = claim.candidates().verify(others.get(i), claim.signature(), clock.millis());
         }
         return known == null ? new Result.InvalidCredential(claim.guess()) : known;
     }

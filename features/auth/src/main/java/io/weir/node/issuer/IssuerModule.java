@@ -19,7 +19,6 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.SigningKeysReport;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -102,7 +101,7 @@ public final class IssuerModule implements NodeModule {
     @Override
     public void joined(NodeContext node) {
         SigningKeys.Store keys =
-                new SigningKeys.Store(node.get(Vault.class), node.blocking(), InstantSource.system(), System::nanoTime);
+                new SigningKeys.Store(node.get(Vault.class), node.blocking(), node.clock(), node.clock()::nanos);
         node.provide(SigningKeys.Store.class, keys);
         node.provide(OwnIssuer.Directory.class, keys);
     }

@@ -13,6 +13,7 @@ import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.protocol.hash.Sha256;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +42,8 @@ final class AuthenticateFilterTest {
                             List.of(),
                             List.of(),
                             List.of())),
-            Revocations.NONE);
+            Revocations.NONE,
+            InstantSource.system());
 
     private static final CompilerPorts PORTS =
             FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE);

@@ -17,6 +17,7 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.HeaderName;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +40,7 @@ final class AuthorizeFilterTest {
                         Requirement.anyOf(
                                 new Credential.ApiKey(Credential.Place.HEADER, "X-Api-Key", Optional.empty()),
                                 new Credential.Anonymous(Optional.empty()))),
-                new ConsumerIndex(List.of(), Revocations.NONE),
+                new ConsumerIndex(List.of(), Revocations.NONE, InstantSource.system()),
                 AuthFakes.ports(ports),
                 new AuthenticationState(AuthFakes.ports(ports)));
         return new AuthorizeFilter(AccessCondition.of(rule), Optional.of(authenticate), new HeaderName[0]);

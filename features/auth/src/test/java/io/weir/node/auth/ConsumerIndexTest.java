@@ -6,6 +6,7 @@ import io.weir.config.model.Consumer;
 import io.weir.config.parse.ConfigReader;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,9 @@ class ConsumerIndexTest {
     @Test
     void aLaterRevisionSharesOnlyUnchangedConsumers() {
         ConsumerIndex first = new ConsumerIndex(
-                List.of(consumer("removed", "a"), consumer("same", "b"), consumer("changed", "c")), Revocations.NONE);
+                List.of(consumer("removed", "a"), consumer("same", "b"), consumer("changed", "c")),
+                Revocations.NONE,
+                InstantSource.system());
 
         ConsumerIndex second =
                 first.with(List.of(consumer("same", "b"), consumer("changed", "d"), consumer("added", "e")));

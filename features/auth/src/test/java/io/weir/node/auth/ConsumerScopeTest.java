@@ -11,6 +11,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,9 +51,9 @@ class ConsumerScopeTest {
     void aStrangerKeepsOnlyTheseGroupsAndHasLimitsOfItsOwn() {
         ConsumerPlan claimed =
                 new ConsumerPlan("ann", Set.of("team", "admins"), "ann".getBytes(StandardCharsets.UTF_8));
-        Identity confined = Objects.requireNonNull(
-                new ConsumerScope(List.of("team"), new ConsumerIndex(List.of(), Revocations.NONE))
-                        .confine(new Identity(claimed, "jwt", Set.of(), Map.of(), IdentityHeaders.lines(claimed))));
+        Identity confined = Objects.requireNonNull(new ConsumerScope(
+                        List.of("team"), new ConsumerIndex(List.of(), Revocations.NONE, InstantSource.system()))
+                .confine(new Identity(claimed, "jwt", Set.of(), Map.of(), IdentityHeaders.lines(claimed))));
 
         assertThat(confined.consumer().groups()).containsExactly("team");
         assertThat(confined.consumer().keyBytes()).isNotEqualTo(claimed.keyBytes());

@@ -17,6 +17,7 @@ import io.weir.node.testkit.TestExchange;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class ForwardAuthenticatorTest {
                 List.of(),
                 true);
         AuthenticatorContext parts = new AuthenticatorContext(
-                new ConsumerIndex(List.of(), Revocations.NONE),
+                new ConsumerIndex(List.of(), Revocations.NONE, InstantSource.system()),
                 AuthFakes.ports(ports),
                 new AuthenticationState(AuthFakes.ports(ports)),
                 new CredentialStripper(false),

@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestConsumers;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.x509.decide.ClientCertificateNames;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -111,7 +112,8 @@ final class MtlsAuthenticatorTest {
     private static Authenticator authenticator(String by, StoredConsumers stored, Consumer... consumers) {
         Credential.By kind = Credential.By.valueOf(by.toUpperCase(Locale.ROOT).replace('-', '_'));
         return new MtlsAuthenticator(
-                new Credential.Mtls(kind), new ConsumerIndex(List.of(consumers), Revocations.NONE, stored));
+                new Credential.Mtls(kind),
+                new ConsumerIndex(List.of(consumers), Revocations.NONE, stored, InstantSource.system()));
     }
 
     private static Consumer consumer(String name, String certificate) {

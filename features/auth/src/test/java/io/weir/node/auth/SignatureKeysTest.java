@@ -22,6 +22,7 @@ import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
@@ -55,7 +56,7 @@ final class SignatureKeysTest {
                         Runnable::run)
                 .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         AuthenticatorContext parts = new AuthenticatorContext(
-                new ConsumerIndex(List.of(consumers), revocations, stored.stored),
+                new ConsumerIndex(List.of(consumers), revocations, stored.stored, InstantSource.system()),
                 AuthFakes.ports(ports),
                 new AuthenticationState(AuthFakes.ports(ports)),
                 new CredentialStripper(false),

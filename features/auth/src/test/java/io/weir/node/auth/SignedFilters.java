@@ -15,6 +15,7 @@ import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.Signers;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,7 @@ final class SignedFilters {
         Policy.Authenticate policy = Policy.Authenticate.of("in", Requirement.anyOf(signature, hmac));
         return AuthenticateFilter.of(
                 policy,
-                new ConsumerIndex(List.of(acme), Revocations.NONE),
+                new ConsumerIndex(List.of(acme), Revocations.NONE, InstantSource.system()),
                 AuthFakes.ports(ports),
                 new AuthenticationState(AuthFakes.ports(ports)));
     }

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ class TokenAuthenticatorTest {
         return TokenAuthenticator.of(
                 jwt,
                 new AuthenticatorContext(
-                        new ConsumerIndex(CONSUMERS, Revocations.NONE),
+                        new ConsumerIndex(CONSUMERS, Revocations.NONE, InstantSource.system()),
                         AuthFakes.ports(ports),
                         new AuthenticationState(AuthFakes.ports(ports)),
                         new CredentialStripper(false),

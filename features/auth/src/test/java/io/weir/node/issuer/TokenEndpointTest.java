@@ -24,7 +24,6 @@ import io.weir.node.testkit.TestConsumers;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
-import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -113,16 +112,10 @@ class TokenEndpointTest {
                 + "\r\n";
     }
 
-    /** The search for a new key takes a random time, which on a busy machine can be longer than a request waits. */
     private static WireMessage send(TestGateway to, Function<WireClient, WireMessage> request) {
-        return Await.result(
-                WireMessage::body,
-                () -> {
-                    try (WireClient client = to.client()) {
-                        return request.apply(client);
-                    }
-                },
-                response -> !response.body().contains("urn:weir:problem:undecided"));
+        try (WireClient client = to.client()) {
+            return request.apply(client);
+        }
     }
 
     private static WireMessage post(TestGateway to, String headers, String form) {

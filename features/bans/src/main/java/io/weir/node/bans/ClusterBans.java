@@ -12,7 +12,6 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.log.Command;
 import io.weir.node.state.Snapshot;
 import io.weir.node.support.ReplicationResult;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +37,7 @@ final class ClusterBans implements BanStore {
                 this,
                 node.lasting().calls(),
                 NodeScope.of(node.system()).mailbox("weir-bans").scheduler(),
-                InstantSource.system());
+                node.clock());
         entries = SharedEntries.startLasting(node.system(), SET, bans::changed);
     }
 

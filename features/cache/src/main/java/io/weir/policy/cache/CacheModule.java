@@ -11,6 +11,7 @@ import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,8 +63,8 @@ public final class CacheModule implements PolicyModule {
     }
 
     @Override
-    public Optional<Caches> openCaches(Path dataDir) {
-        return Optional.of(new CacheStores(dataDir));
+    public Optional<Caches> openCaches(Path dataDir, InstantSource clock) {
+        return Optional.of(new CacheStores(dataDir, clock));
     }
 
     private static boolean asksAServer(Policy policy) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -47,6 +48,7 @@ final class CacheStore {
     private static final AtomicLong GENERATIONS = new AtomicLong(new SecureRandom().nextLong() >>> 2);
 
     private final CachePolicy policy;
+    final InstantSource clock;
     private final CacheKeyRule rule;
     private final MemoryTier entries;
     /** Keyed by hash, because clients control the key length. Colliding keys are briefly treated alike. */
@@ -72,7 +74,13 @@ final class CacheStore {
     private volatile @Nullable DiskTier disk;
     final CacheStats stats = new CacheStats();
 
-    CacheStore(CachePolicy policy, BooleanSupplier current, CachePeers peering, Authorities authorities) {
+    CacheStore(
+            CachePolicy policy,
+            BooleanSupplier current,
+            CachePeers peering,
+            Authorities authorities,
+            InstantSource clock) {
+        this.clock = clock;
         this.authorities = authorities;
         this.policy = policy;
         this.peering = peering;
@@ -95,7 +103,7 @@ final class CacheStore {
             return;
         }
         DiskTier opened =
-                new DiskTier(policy, terms, folder, new DiskTier.PurgeSyncState(current, alone), this::isPurged);
+                new DiskTier(policy, terms, folder, new DiskTier.PurgeSyncState(current, alone), this::isPurged, clock);
         disk = opened; // later purges reach it directly; earlier ones are in the log
         List<Purge> noted = purges.known();
         if (all || noted.size() < purges.last()) {

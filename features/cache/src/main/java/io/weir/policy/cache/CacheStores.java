@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,6 +57,7 @@ public final class CacheStores implements Caches {
     private final Deque<Purged> latest = new ArrayDeque<>();
     private final Authorities authorities = new Authorities();
     private final CachePeers peering;
+    private final InstantSource wall;
     private final @Nullable Path folder;
     private boolean forgot;
     private volatile Consumer<String> changes = url -> {};
@@ -74,11 +76,13 @@ public final class CacheStores implements Caches {
     /** @param clock times waiting requests and unresponsive peers */
     CacheStores(LongSupplier clock) {
         folder = null;
+        wall = InstantSource.system();
         peering = new CachePeers(clock);
     }
 
     /** @param dataDir the base of relative disk paths */
-    public CacheStores(Path dataDir) {
+    public CacheStores(Path dataDir, InstantSource wall) {
+        this.wall = wall;
         folder = dataDir;
         peering = new CachePeers(System::nanoTime);
     }
@@ -93,7 +97,7 @@ public final class CacheStores implements Caches {
         if (next != null && next.policy().equals(policy)) {
             return next;
         }
-        CacheStore made = new CacheStore(policy, () -> current.getAsBoolean(), peering, authorities);
+        CacheStore made = new CacheStore(policy, () -> current.getAsBoolean(), peering, authorities, wall);
         latest.forEach(purged -> made.recordPurge(purged.id, purged.purge));
         all.add(made);
         if (live == null) {

@@ -141,7 +141,7 @@ final class DiskContent {
         return bytes.toByteArray();
     }
 
-    void write(String key, CachedResponse stored, int checked) throws IOException {
+    void write(String key, CachedResponse stored, int checked, long nowMillis) throws IOException {
         String tags = String.join(" ", stored.place().tags());
         if (tags.length() > MAX_TAGS_LENGTH) {
             drop(key);
@@ -152,7 +152,7 @@ final class DiskContent {
         out.writeUTF(key);
         out.writeUTF(stored.route());
         out.writeInt(checked);
-        out.writeLong(System.currentTimeMillis() - (System.nanoTime() - stored.arrivedNanos()) / 1_000_000);
+        out.writeLong(nowMillis - (System.nanoTime() - stored.arrivedNanos()) / 1_000_000);
         out.writeLong(stored.lifetime());
         out.writeLong(stored.initialAge());
         out.writeLong(stored.head().nowSeconds());

@@ -7,6 +7,7 @@ import io.weir.policy.cache.disk.PurgeSyncMarker;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ final class DiskTier {
     private static final int MAX_KEY_LENGTH = 8 << 10;
 
     private final String name;
+    private final InstantSource clock;
     private final long maxBytes;
     private final long maxPending;
     private final Predicate<CachedResponse> purged;
@@ -68,12 +70,14 @@ final class DiskTier {
             CachePolicy.Disk disk,
             Path folder,
             PurgeSyncState trust,
-            Predicate<CachedResponse> purged) {
+            Predicate<CachedResponse> purged,
+            InstantSource clock) {
+        this.clock = clock;
         this.name = policy.name();
         this.maxBytes = disk.sizeBytes();
         this.maxPending = policy.memoryBytes() / PART_OF_ALL;
         this.purged = purged;
-        this.writer = new DiskWriter(name, folder, maxBytes, trust, alive(folder, policy));
+        this.writer = new DiskWriter(name, folder, maxBytes, trust, alive(folder, policy), clock);
         readers = new ThreadPoolExecutor(
                 2, 2, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_READS), task -> thread(task, "read"));
         readers.allowCoreThreadTimeOut(true);
@@ -143,7 +147,7 @@ final class DiskTier {
             return null;
         }
         try {
-            DiskContent.DiskRead response = known.read(key, System.currentTimeMillis());
+            DiskContent.DiskRead response = known.read(key, clock.millis());
             if (response.corrupt()) {
                 writer.damaged("a response is fetched again");
             }
@@ -189,7 +193,7 @@ final class DiskTier {
                 if (purged.test(stored)) {
                     to.drop(key);
                 } else {
-                    to.write(key, stored, entry.checked);
+                    to.write(key, stored, entry.checked, clock.millis());
                 }
             }
 

@@ -4,6 +4,7 @@ import io.weir.policy.cache.disk.DiskLog;
 import io.weir.policy.cache.disk.PurgeSyncMarker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ final class DiskWriter implements Runnable {
     private static final long SETTLING_MILLIS = 50;
 
     private final String name;
+    private final InstantSource clock;
     private final Path folder;
     private final long maxBytes;
     private final DiskTier.PurgeSyncState trust;
@@ -43,7 +45,14 @@ final class DiskWriter implements Runnable {
     }
 
     /** @param name of the cache */
-    DiskWriter(String name, Path folder, long maxBytes, DiskTier.PurgeSyncState trust, PurgeSyncMarker alive) {
+    DiskWriter(
+            String name,
+            Path folder,
+            long maxBytes,
+            DiskTier.PurgeSyncState trust,
+            PurgeSyncMarker alive,
+            InstantSource clock) {
+        this.clock = clock;
         this.name = name;
         this.folder = folder;
         this.maxBytes = maxBytes;
@@ -56,7 +65,7 @@ final class DiskWriter implements Runnable {
     public void run() {
         try (DiskLog log = DiskLog.open(folder, maxBytes)) {
             ours = true;
-            DiskContent opened = DiskContent.open(log, alive, System.currentTimeMillis());
+            DiskContent opened = DiskContent.open(log, alive, clock.millis());
             if (opened.wasDamaged()) {
                 damaged("its responses are deleted");
             }
@@ -81,7 +90,7 @@ final class DiskWriter implements Runnable {
         if (off) {
             return; // closed before it became readable
         }
-        to.settle(alive, System.currentTimeMillis(), trust.alone().getAsBoolean());
+        to.settle(alive, clock.millis(), trust.alone().getAsBoolean());
         for (int backlog = work.size(); backlog > 0 && !off; backlog--) {
             work(to, 0);
         }
@@ -91,7 +100,7 @@ final class DiskWriter implements Runnable {
     private void writeLoop(DiskContent to) throws IOException {
         long said = 0;
         while (!off) {
-            long now = System.currentTimeMillis();
+            long now = clock.millis();
             if (now - said >= ALIVE_EVERY_MILLIS && trust.current().getAsBoolean()) {
                 to.noteLengths();
                 alive.write(now, trust.alone().getAsBoolean());

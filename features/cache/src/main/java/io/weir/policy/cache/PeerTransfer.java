@@ -106,7 +106,7 @@ final class PeerTransfer implements PeerReplyListener {
 
     @Override
     public void onHead(ParsedResponse parsed) {
-        StoredHead arrived = StoredHead.of(parsed, System.currentTimeMillis() / 1000);
+        StoredHead arrived = StoredHead.of(parsed, store.clock.millis() / 1000);
         String[] words = arrived.header("weir-peer").split(" ", 2);
         word = words[0];
         if (word.isEmpty()) {

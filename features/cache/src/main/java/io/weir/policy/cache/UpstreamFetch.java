@@ -104,7 +104,7 @@ final class UpstreamFetch implements ResponseObserver {
 
     @Override
     public boolean onHead(ParsedResponse parsed, FilterContext context) {
-        StoredHead arrived = StoredHead.of(parsed, System.currentTimeMillis() / 1000);
+        StoredHead arrived = StoredHead.of(parsed, store.clock.millis() / 1000);
         CachedResponse known = stale;
         if (known != null && arrived.status() == 304 && known.head().hasValidator()) {
             onNotModified(known, arrived, context);
@@ -207,7 +207,7 @@ final class UpstreamFetch implements ResponseObserver {
 
     private CachedResponse entry(StoredHead of, long length, StoredBody body, String ageField) {
         long seconds = (System.nanoTime() - requestNanos) / 1_000_000_000L;
-        long now = System.currentTimeMillis() / 1000; // the body may have taken a while
+        long now = store.clock.millis() / 1000; // the body may have taken a while
         long age = CacheFreshness.initialAge(
                 CacheFreshness.ageValue(ageField), of.times().date(), now - seconds, now);
         PurgeTarget place = new PurgeTarget(asked.authority(), asked.target(), of.tags());
@@ -309,7 +309,7 @@ final class UpstreamFetch implements ResponseObserver {
 
         @Override
         public boolean onHead(ParsedResponse parsed, FilterContext context) {
-            StoredHead arrived = StoredHead.of(parsed, System.currentTimeMillis() / 1000);
+            StoredHead arrived = StoredHead.of(parsed, store.clock.millis() / 1000);
             CachedResponse stale = known;
             boolean confirms =
                     arrived.status() == 304 && stale != null && stale.head().hasValidator();

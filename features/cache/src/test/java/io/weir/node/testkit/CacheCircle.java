@@ -8,6 +8,7 @@ import io.weir.policy.cache.PeerCacheServer;
 import io.weir.protocol.hash.Rendezvous;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -124,7 +125,8 @@ public final class CacheCircle implements AutoCloseable {
     /** @param data each has a folder of its own in it */
     public CacheCircle(String document, Path data, String... names) {
         for (String name : names) {
-            nodes.put(name, new Node(name, document, new CacheStores(data.resolve(name)), null));
+            nodes.put(
+                    name, new Node(name, document, new CacheStores(data.resolve(name), InstantSource.system()), null));
         }
         members = List.of(names);
     }

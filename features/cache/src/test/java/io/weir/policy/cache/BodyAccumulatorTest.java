@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.policy.cache.CacheStores.Authorities;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,11 @@ class BodyAccumulatorTest {
     private static final int LARGE = 64 << 10;
 
     private final CacheStore store = new CacheStore(
-            DiskTierTest.policy(1 << 20), () -> true, new CachePeers(System::nanoTime), new Authorities());
+            DiskTierTest.policy(1 << 20),
+            () -> true,
+            new CachePeers(System::nanoTime),
+            new Authorities(),
+            InstantSource.system());
 
     @Test
     void whatSlowClientsStillReadTakesRoomUntilTheyHaveLeft() {

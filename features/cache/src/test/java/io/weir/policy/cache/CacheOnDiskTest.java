@@ -14,6 +14,7 @@ import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -74,7 +75,7 @@ final class CacheOnDiskTest {
     void aRestartFindsWhatWasStoredAndWhatHasLeftMemoryComesBack() {
         TestBackend backend = backend();
         try (backend) {
-            CacheStores first = new CacheStores(data);
+            CacheStores first = new CacheStores(data, InstantSource.system());
             node(backend, first, client -> {
                 for (int i = 0; i < 100; i++) {
                     client.get("/" + i);
@@ -88,7 +89,7 @@ final class CacheOnDiskTest {
                 assertTrue(client.get("/0").body().startsWith("/0 "), "from the disk");
                 assertEquals(102, backend.requests().size());
             });
-            CacheStores second = new CacheStores(data);
+            CacheStores second = new CacheStores(data, InstantSource.system());
             node(backend, second, client -> {
                 awaitEntries(second, 103);
                 for (int i = 0; i < 100; i++) {
@@ -106,7 +107,7 @@ final class CacheOnDiskTest {
     void aVariantThatHadToMakeRoomIsNotFoundOnTheDiskEither() {
         TestBackend backend = backend();
         try (backend) {
-            CacheStores caches = new CacheStores(data);
+            CacheStores caches = new CacheStores(data, InstantSource.system());
             node(backend, caches, client -> {
                 for (int i = 0; i <= 256; i++) {
                     client.get("/vary", "Accept: " + i + "\r\n");
@@ -122,7 +123,7 @@ final class CacheOnDiskTest {
     void whatWasPurgedOrInvalidatedIsFetchedAgainAlsoAfterARestart() {
         TestBackend backend = backend();
         try (backend) {
-            CacheStores first = new CacheStores(data);
+            CacheStores first = new CacheStores(data, InstantSource.system());
             node(backend, first, client -> {
                 client.get("/tagged1");
                 client.get("/posted");
@@ -133,7 +134,7 @@ final class CacheOnDiskTest {
                         .answer();
             });
             int before = backend.requests().size();
-            CacheStores second = new CacheStores(data);
+            CacheStores second = new CacheStores(data, InstantSource.system());
             node(backend, second, client -> {
                 awaitEntries(second, 2);
                 client.get("/kept");

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,8 @@ final class DiskTierTest {
                 policy.disk().orElseThrow(),
                 folder,
                 new DiskTier.PurgeSyncState(current, alone),
-                stored -> purges.hits(stored, stored.checked()));
+                stored -> purges.hits(stored, stored.checked()),
+                InstantSource.system());
         disk.start(CompletableFuture.completedFuture(null));
         return disk;
     }
@@ -271,7 +273,7 @@ final class DiskTierTest {
     @Test
     void whatWasPurgedBeforeItIsOpenedHoldsInLaterLivesAsWell() {
         MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
-        CacheStores first = new CacheStores(root);
+        CacheStores first = new CacheStores(root, InstantSource.system());
         first.of(policy(SIZE));
         Path folder = root.resolve("cache").resolve(policy(SIZE).name());
         first.close();
@@ -280,7 +282,7 @@ final class DiskTierTest {
         put(memory, disk, 2, 100, "blue");
         disk.flush();
         end(disk);
-        CacheStores second = new CacheStores(root);
+        CacheStores second = new CacheStores(root, InstantSource.system());
         second.purge("one", new Purge(Purge.Kind.TAG, "red"));
         second.of(policy(SIZE));
         second.close();
@@ -293,7 +295,7 @@ final class DiskTierTest {
 
     @Test
     void aRevisionThatIsDiscardedLeavesTheDiskAlone() {
-        CacheStores stores = new CacheStores(root);
+        CacheStores stores = new CacheStores(root, InstantSource.system());
         CacheStore live = stores.of(policy(SIZE));
         CacheStore other = stores.of(policy(SIZE * 2));
         assertNotSame(live, other);

@@ -4,6 +4,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.certificates.AdminTls.AdminTlsContext.Texts;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.support.NodeClock;
 import io.weir.node.x509.ExpiryLog;
 import io.weir.node.x509.decide.KeyMatch;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +30,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(AdminTls.class);
 
     private final NodeSettings.AdminTls settings;
+    private final NodeClock clock;
     private final long reloadIntervalNanos;
     private final ExpiryLog expiry;
     private volatile Held held;
@@ -37,11 +38,12 @@ public final class AdminTls implements Supplier<SSLEngine> {
     /** @param lookedNanos when the files were last compared with it */
     private record Held(AdminTlsContext credential, long lookedNanos) {}
 
-    private AdminTls(NodeSettings.AdminTls settings, Duration lookAgain, AdminTlsContext credential) {
+    private AdminTls(NodeSettings.AdminTls settings, Duration lookAgain, AdminTlsContext credential, NodeClock clock) {
+        this.clock = clock;
         this.settings = settings;
         this.expiry = new ExpiryLog(LOG, "weir.admin.tls.certificate (" + settings.certificate() + ")");
         this.reloadIntervalNanos = lookAgain.toNanos();
-        this.held = new Held(credential, System.nanoTime());
+        this.held = new Held(credential, clock.nanos());
     }
 
     /**
@@ -50,15 +52,15 @@ public final class AdminTls implements Supplier<SSLEngine> {
      * @param lookAgain the minimum interval between reloads
      * @throws IOException naming the unusable file and the cause
      */
-    public static AdminTls of(NodeSettings.AdminTls settings, Duration lookAgain) throws IOException {
-        return new AdminTls(settings, lookAgain, AdminTlsContext.of(Texts.read(settings)));
+    public static AdminTls of(NodeSettings.AdminTls settings, Duration lookAgain, NodeClock clock) throws IOException {
+        return new AdminTls(settings, lookAgain, AdminTlsContext.of(Texts.read(settings)), clock);
     }
 
     /** Creates an engine for a new connection. */
     @Override
     public SSLEngine get() {
         Held now = held;
-        if (System.nanoTime() - now.lookedNanos >= reloadIntervalNanos) {
+        if (clock.nanos() - now.lookedNanos >= reloadIntervalNanos) {
             // Concurrent connections may reload the same files; the last write wins.
             held = now = reload(now);
         }
@@ -68,14 +70,14 @@ public final class AdminTls implements Supplier<SSLEngine> {
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
         held = reload(held);
-        expiry.check(held.credential.leaf().getNotAfter().toInstant(), Instant.now());
+        expiry.check(held.credential.leaf().getNotAfter().toInstant(), clock.instant());
     }
 
     private Held reload(Held before) {
         try {
             Texts texts = Texts.read(settings);
             if (!before.credential.texts().equals(texts)) {
-                Held after = new Held(AdminTlsContext.of(texts), System.nanoTime());
+                Held after = new Held(AdminTlsContext.of(texts), clock.nanos());
                 LOG.info("the certificate of the admin API was reloaded for new connections");
                 return after;
             }
@@ -84,7 +86,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
                     "the certificate of the admin API cannot be reloaded, the previous one stays in use: {}",
                     e.getMessage());
         }
-        return new Held(before.credential, System.nanoTime());
+        return new Held(before.credential, clock.nanos());
     }
 
     /** A snapshot of the admin API's certificate, key and trusted CAs. Immutable. */

@@ -14,6 +14,7 @@ import io.weir.node.admin.JsonBody;
 import io.weir.node.admin.TextBody;
 import io.weir.node.certificates.CertificateService.Outcome;
 import io.weir.node.certificates.CertificateService.Status;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.x509.decide.CertificateHosts;
 import io.weir.node.x509.decide.CertificateRules.KeyKind;
 import io.weir.node.x509.decide.ExpiryLevel;
@@ -112,7 +113,10 @@ public final class CertificateResource implements AdminExtension {
                         .isPresent())
                 .map(Listener::name)
                 .toList();
-        return representation(status, status.live() ? listeners : List.of(), Instant.now());
+        return representation(
+                status,
+                status.live() ? listeners : List.of(),
+                NodeScope.clock(system).instant());
     }
 
     private static HttpResponse response(AdminRequest call, String name, String change, Outcome outcome) {

@@ -6,14 +6,14 @@ import io.weir.node.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.FileStamp;
+import io.weir.node.support.NodeClock;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +24,9 @@ final class CertificateSources {
 
     private final CertificateFiles files;
     private final ClusterCertificateStore kept;
-    private final InstantSource clock;
+    private final NodeClock clock;
 
-    CertificateSources(CertificateFiles files, ClusterCertificateStore kept, InstantSource clock) {
+    CertificateSources(CertificateFiles files, ClusterCertificateStore kept, NodeClock clock) {
         this.files = files;
         this.kept = kept;
         this.clock = clock;
@@ -101,11 +101,12 @@ final class CertificateSources {
     /** A node that just joined may not have received the certificate yet. */
     private void refresh(Origin origin, String name) throws UnusableCertificateException {
         try {
-            kept.refresh(origin, name).toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);
+            clock.orTimeout(kept.refresh(origin, name).thenApply(done -> true), Duration.ofSeconds(BOUND_SECONDS))
+                    .get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnusableCertificateException("the node is shutting down");
-        } catch (java.util.concurrent.ExecutionException | TimeoutException | CompletionException e) {
+        } catch (ExecutionException | CompletionException e) {
             // Fall back to the local copy.
             LOG.warn("certificate {}: other nodes did not reply whether they have a newer one", name);
         }

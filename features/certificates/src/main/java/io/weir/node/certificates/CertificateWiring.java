@@ -13,9 +13,9 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -41,7 +41,7 @@ public record CertificateWiring(
     /** Call once the node is a member. */
     public static CertificateWiring start(
             NodeSettings settings, Sealer sealing, Secrets ofCluster, ActorSystem<?> system) {
-        InstantSource clock = InstantSource.system();
+        NodeClock clock = NodeScope.clock(system);
         LocalSecrets secrets = new LocalSecrets(
                 LocalSecrets.folder(settings),
                 NodeScope.of(system).environment().variables(),
@@ -49,7 +49,8 @@ public record CertificateWiring(
         Vault vault = ClusterVault.start(system, sealing);
         ClusterCertificateStore kept = new ClusterCertificateStore(vault, clock);
         AcmeChallenges challenges = ClusterChallenges.start(system, sealing, clock);
-        NodeCertificates certificates = NodeCertificates.start(secrets, kept, challenges, clock);
+        NodeCertificates certificates = NodeCertificates.start(
+                secrets, kept, challenges, clock, NodeScope.of(system).timers());
         system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
         TicketKeys tickets = ClusterTicketKeys.start(system, sealing, clock);
         return new CertificateWiring(secrets, sealing, vault, kept, challenges, certificates, tickets);
@@ -59,7 +60,7 @@ public record CertificateWiring(
     public CertificateService open(ActorSystem<?> system, Snapshots snapshots, HttpCalls calls, Metrics metrics) {
         AcmeOrders orders = AcmeOrders.start(
                 system,
-                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, calls, InstantSource.system()),
+                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, calls, NodeScope.clock(system)),
                 () -> snapshots.current().document(),
                 listener -> snapshots.onActivate(snapshot -> listener.run()));
         metrics.gauges(

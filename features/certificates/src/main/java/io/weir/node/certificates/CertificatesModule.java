@@ -4,7 +4,6 @@ import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.state.HttpCalls;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /** Renews and manages certificates. The data plane needs them earlier, so the node starts their {@link CertificateWiring}. */
@@ -27,7 +26,9 @@ public final class CertificatesModule implements NodeModule {
                         "certificates",
                         () -> CompletableFuture.completedFuture(certificates.list().stream()
                                 .flatMap(certificate ->
-                                        CertificateFindings.ofCertificate(certificate, Instant.now()).stream())
+                                        CertificateFindings.ofCertificate(
+                                                certificate, admin.clock().instant())
+                                                .stream())
                                 .toList()));
     }
 }

@@ -11,7 +11,9 @@ import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.x509.ExpiryLog;
 import io.weir.node.x509.decide.ExpiryLevel;
 import io.weir.policy.api.StagingException;
@@ -46,8 +48,8 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final CertificateFileWatcher files;
     private final StoreWatch kept;
     private final ExpiryWatch expiry;
-    private final InstantSource clock;
-    private long nextExpiryNanos = System.nanoTime();
+    private final NodeClock clock;
+    private long nextExpiryNanos;
     /** Certificates of a revision that is live in the cluster but not yet on this node. */
     private volatile Map<String, LoadedCertificate> awaited = Map.of();
 
@@ -55,23 +57,32 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final OnDemandTask timer;
 
     private NodeCertificates(
-            LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
+            LocalSecrets secrets,
+            ClusterCertificateStore keeping,
+            AcmeChallenges challenges,
+            NodeClock clock,
+            PeriodicWork timers) {
         CertificateFiles texts = new CertificateFiles(secrets);
         this.sources = new CertificateSources(texts, keeping, clock);
         this.challenges = challenges;
+        this.nextExpiryNanos = clock.nanos();
         this.clock = clock;
         this.files = new CertificateFileWatcher(texts, active, clock);
         this.kept = new StoreWatch(keeping, sources, active);
         this.expiry = new ExpiryWatch(active, clock);
         this.watching = Executors.newSingleThreadScheduledExecutor(Daemons.named("weir-certificates"));
-        this.timer =
-                new OnDemandTask("certificate-files", POLL_INTERVAL, OnDemandTask.Scheduler.of(watching), this::poll);
+        this.timer = new OnDemandTask(
+                "certificate-files", POLL_INTERVAL, OnDemandTask.Scheduler.of(watching, timers), this::poll);
     }
 
     /** Watches files and the cluster store until closed. */
     public static NodeCertificates start(
-            LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
-        NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
+            LocalSecrets secrets,
+            ClusterCertificateStore keeping,
+            AcmeChallenges challenges,
+            NodeClock clock,
+            PeriodicWork timers) {
+        NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock, timers);
         ScheduledExecutorService thread = certificates.watching;
 
         keeping.onChange((origin, name) -> {
@@ -86,7 +97,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private boolean poll() {
         List<LoadedCertificate> all =
                 active.sets().stream().flatMap(set -> set.all().stream()).toList();
-        long now = System.nanoTime();
+        long now = clock.nanos();
         try {
             files.poll();
             kept.look();

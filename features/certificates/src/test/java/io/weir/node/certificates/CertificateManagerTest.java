@@ -10,12 +10,14 @@ import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.LocalSecrets;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.NoOrders;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,8 +45,12 @@ final class CertificateManagerTest {
         static Node start(ActorSystem<?> system, Path folder, Sealer sealing) {
             InstantSource clock = InstantSource.system();
             ClusterCertificateStore kept = new ClusterCertificateStore(ClusterVault.start(system, sealing), clock);
-            NodeCertificates certificates =
-                    NodeCertificates.start(new LocalSecrets(folder, Map.of()), kept, new NoChallenges(), clock);
+            NodeCertificates certificates = NodeCertificates.start(
+                    new LocalSecrets(folder, Map.of()),
+                    kept,
+                    new NoChallenges(),
+                    new TestClock(clock),
+                    new PeriodicWork());
             system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
             return new Node(certificates, new CertificateManager(certificates, kept, new NoOrders(), Runnable::run));
         }

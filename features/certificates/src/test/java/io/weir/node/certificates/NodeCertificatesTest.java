@@ -12,10 +12,12 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.node.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.LocalSecrets;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
@@ -53,7 +55,12 @@ final class NodeCertificatesTest {
     void start() {
         Map<String, String> environment = Map.of("CHAIN", FROM_ENV.chainPem(), "KEY", FROM_ENV.keyPem());
         kept = new ClusterCertificateStore(new MemoryVault(), clock);
-        certificates = NodeCertificates.start(new LocalSecrets(folder, environment), kept, new NoChallenges(), clock);
+        certificates = NodeCertificates.start(
+                new LocalSecrets(folder, environment),
+                kept,
+                new NoChallenges(),
+                new TestClock(clock),
+                new PeriodicWork());
         certificates.onChange(changed::add);
     }
 
@@ -276,8 +283,12 @@ final class NodeCertificatesTest {
     @Test
     void withoutAClusterSecretNothingIsOrdered() {
         ClusterCertificateStore none = new ClusterCertificateStore(new MemoryVault(false), clock);
-        try (NodeCertificates without =
-                NodeCertificates.start(new LocalSecrets(folder, Map.of()), none, new NoChallenges(), clock)) {
+        try (NodeCertificates without = NodeCertificates.start(
+                new LocalSecrets(folder, Map.of()),
+                none,
+                new NoChallenges(),
+                new TestClock(clock),
+                new PeriodicWork())) {
             for (boolean decided : new boolean[] {true, false}) {
                 StagingException refused =
                         assertThrows(StagingException.class, () -> without.stage(ordered(""), decided));

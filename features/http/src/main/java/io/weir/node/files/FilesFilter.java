@@ -17,6 +17,7 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -49,9 +50,10 @@ public final class FilesFilter implements Filter {
     private final @Nullable Problem missing;
 
     /** @param compress the route's policy, if it has one */
-    public FilesFilter(Path root, StaticFiles settings, Action fallback, @Nullable CompressFilter compress) {
+    public FilesFilter(
+            Path root, StaticFiles settings, Action fallback, @Nullable CompressFilter compress, InstantSource clock) {
         this.root = root;
-        site = new Site(root, settings, compress);
+        site = new Site(root, settings, compress, clock);
         codings = site.codings();
         missing =
                 fallback instanceof Action.Respond fixed ? Problem.of(fixed.status(), "no-file", "No such file") : null;

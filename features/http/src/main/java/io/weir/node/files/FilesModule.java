@@ -14,7 +14,7 @@ public final class FilesModule implements CoreModule {
             CompressFilter compress = gateway.firstPolicy(route.policies(), CodingPolicy.Compress.class)
                     .map(CompressFilter::new)
                     .orElse(null);
-            return new FilesFilter(gateway.files().path(folder.root()), folder, fallback, compress);
+            return new FilesFilter(gateway.files().path(folder.root()), folder, fallback, compress, gateway.clock());
         }));
     }
 }

@@ -14,6 +14,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,13 +38,15 @@ final class Site {
     private static final Problem FAILED = Problem.of(500, "file-failed", "Reading the file has failed");
 
     private final Path root;
+    private final InstantSource clock;
     private final StaticFiles settings;
     private final @Nullable CompressFilter compress;
 
     /** @param name of the file as it was asked for, which may be a link */
     private record Choice(List<String> name, RootFolder.Entry file, String cacheControl) {}
 
-    Site(Path root, StaticFiles settings, @Nullable CompressFilter compress) {
+    Site(Path root, StaticFiles settings, @Nullable CompressFilter compress, InstantSource clock) {
+        this.clock = clock;
         this.root = root;
         this.settings = settings;
         this.compress = compress;
@@ -161,8 +164,7 @@ final class Site {
         return read(folder, choice.file, new FileHead.Description(type, "", varies, choice.cacheControl), key);
     }
 
-    private static Found read(
-            RootFolder folder, RootFolder.Entry file, FileHead.Description description, FileCache.Key key)
+    private Found read(RootFolder folder, RootFolder.Entry file, FileHead.Description description, FileCache.Key key)
             throws IOException {
         Found small = file.attributes().size() <= MAX_IN_MEMORY
                 ? inMemory(folder, file, description, key, UnaryOperator.identity())
@@ -176,7 +178,7 @@ final class Site {
     }
 
     /** Reuses the content of an unchanged file. Null if there is no memory for it. */
-    private static @Nullable Found inMemory(
+    private @Nullable Found inMemory(
             RootFolder folder,
             RootFolder.Entry file,
             FileHead.Description description,
@@ -205,7 +207,7 @@ final class Site {
         return new Found.InMemory(head(description, content.length(), digest, file), content, version, digest);
     }
 
-    private static FileHead head(FileHead.Description description, long length, String digest, RootFolder.Entry file) {
-        return new FileHead(description, length, digest, file.modifiedMillis(), System.currentTimeMillis() / 1000);
+    private FileHead head(FileHead.Description description, long length, String digest, RootFolder.Entry file) {
+        return new FileHead(description, length, digest, file.modifiedMillis(), clock.millis() / 1000);
     }
 }

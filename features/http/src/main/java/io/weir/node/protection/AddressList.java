@@ -31,7 +31,10 @@ interface AddressList extends DataSource {
             if (entry.startsWith("file:")) {
                 Path path = gateway.files().path(entry);
                 lists.add(sources.open(
-                        FileList.class, path.toString(), refresh, copy -> new FileList(entry, path, copy)));
+                        FileList.class,
+                        path.toString(),
+                        refresh,
+                        copy -> new FileList(entry, path, copy, gateway.clock())));
             } else if (AddressPolicy.isDownloaded(entry)) {
                 URI url = url(entry, gateway.secrets());
                 lists.add(sources.open(
@@ -39,7 +42,11 @@ interface AddressList extends DataSource {
                         url.toString(),
                         refresh,
                         copy -> new DownloadedList(
-                                AddressPolicy.shown(entry), url, copy, gateway.service(HttpCalls.Downloads.class))));
+                                AddressPolicy.shown(entry),
+                                url,
+                                copy,
+                                gateway.service(HttpCalls.Downloads.class),
+                                gateway.clock())));
             }
         }
         return lists.toArray(AddressList[]::new);

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ final class DownloadedList implements AddressList {
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
     private final Status status;
+    private final InstantSource clock;
     private final URI url;
     private final Path copy;
     private final Path partial;
@@ -55,7 +57,8 @@ final class DownloadedList implements AddressList {
     private Instant attempted = Instant.EPOCH;
     private int failures;
 
-    DownloadedList(String name, URI url, Path copy, HttpCalls.Downloads calls) {
+    DownloadedList(String name, URI url, Path copy, HttpCalls.Downloads calls, InstantSource clock) {
+        this.clock = clock;
         status = new Status(name);
         this.url = url;
         this.copy = copy;
@@ -76,11 +79,11 @@ final class DownloadedList implements AddressList {
     @Override
     public synchronized void open(Purpose purpose) {
         // Some publishers reject a second download that follows at once.
-        boolean recent = status.date().plus(DataSources.STAGED_FOR).isAfter(Instant.now());
+        boolean recent = status.date().plus(DataSources.STAGED_FOR).isAfter(clock.instant());
         if (recent || purpose == Purpose.REPLAY || (purpose == Purpose.DECIDED && readCopy())) {
             return;
         }
-        attempted = Instant.now();
+        attempted = clock.instant();
         try {
             take(download(url, FIRST_TIMEOUT, 0), attempted);
         } catch (StagingException e) {

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
 /** A list in a file. It may be empty when it is first read, so that another program can fill it later. */
 final class FileList implements AddressList {
     private final Status status;
+    private final InstantSource clock;
     private final FileSource file;
 
     /** The last good contents, for a restart. There is none of an empty list. */
@@ -24,7 +26,8 @@ final class FileList implements AddressList {
 
     private volatile AddressSet networks = new AddressSet(List.of());
 
-    FileList(String name, Path path, Path copy) {
+    FileList(String name, Path path, Path copy, InstantSource clock) {
+        this.clock = clock;
         status = new Status(name);
         this.copy = copy;
         file = new FileSource(path, status, this::load);
@@ -68,7 +71,7 @@ final class FileList implements AddressList {
 
     private void use(AddressSet read) {
         networks = read;
-        status.succeeded(read.size(), Instant.now());
+        status.succeeded(read.size(), clock.instant());
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.weir.node.feature.NodeModule;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Stage;
-import java.time.InstantSource;
 
 /** Adapts requests and responses between the versions of an API, and reports who calls which. */
 public final class VersionsModule implements NodeModule {
@@ -40,6 +39,6 @@ public final class VersionsModule implements NodeModule {
                 admin.get(TrafficService.class),
                 admin.get(ClusterUsage.class),
                 admin.get(ConsumerKeys.class),
-                InstantSource.system()));
+                admin.clock()));
     }
 }

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,13 +60,17 @@ final class AddressListTest {
     /** Its downloads end within the call, so that one poll has their result. */
     private DownloadedList download(String path, DataSource.Purpose purpose) {
         String url = "http://" + server.address() + path + "?key=hush";
-        DownloadedList list =
-                new DownloadedList(AddressPolicy.shown(url), URI.create(url), folder.resolve("copy"), (call, body) -> {
+        DownloadedList list = new DownloadedList(
+                AddressPolicy.shown(url),
+                URI.create(url),
+                folder.resolve("copy"),
+                (call, body) -> {
                     CompletableFuture<HttpCalls.Reply> reply =
                             CALLS.download(call, body).toCompletableFuture();
                     reply.handle((done, failure) -> true).join();
                     return reply;
-                });
+                },
+                InstantSource.system());
         list.open(purpose);
         return list;
     }
@@ -75,7 +80,8 @@ final class AddressListTest {
     }
 
     private AddressList inFile(byte[] content) throws IOException {
-        AddressList list = new FileList("list", Files.write(folder.resolve("list"), content), folder.resolve("copy"));
+        AddressList list = new FileList(
+                "list", Files.write(folder.resolve("list"), content), folder.resolve("copy"), InstantSource.system());
         list.open(DataSource.Purpose.CHANGE);
         return list;
     }
@@ -115,7 +121,8 @@ final class AddressListTest {
             Files.writeString(folder.resolve("list"), text);
             list.poll(Instant.EPOCH, HOUR);
             list.poll(Instant.EPOCH, HOUR);
-            AddressList restarted = new FileList("list", folder.resolve("list"), folder.resolve("copy"));
+            AddressList restarted =
+                    new FileList("list", folder.resolve("list"), folder.resolve("copy"), InstantSource.system());
             restarted.open(DataSource.Purpose.DECIDED);
             assertThat(has(restarted, "10.0.0.1")).isEqualTo(has(list, "10.0.0.1"));
             assertThat(restarted.status().problem()).isEqualTo(list.status().problem());

@@ -6,6 +6,7 @@ import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotNode;
 import io.weir.node.support.Mailbox;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.ReplicationResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,12 +31,14 @@ public final class ClusterConcurrency implements HoldService {
     private static final String HOLDS = "holds";
 
     private final ConcurrencyLimits limits;
+    private final NodeClock clock;
     private final List<SlotAgent> agents;
     private final Map<String, Hold> holds = new ConcurrentHashMap<>();
     private final SharedEntries entries;
 
     /** Create it before the node joins. */
     public ClusterConcurrency(ActorSystem<?> system) {
+        clock = NodeScope.clock(system);
         NodeScope scope = NodeScope.of(system);
         Mailbox mailbox = scope.mailbox("weir-concurrency");
         SlotAgent gateway = new SlotAgent(scope, mailbox, false);
@@ -59,7 +62,7 @@ public final class ClusterConcurrency implements HoldService {
     private void onHold(String upstream, String text) {
         Hold hold = text.isEmpty() ? new Hold(Instant.EPOCH, 0, 0) : Hold.parse(text);
         holds.put(upstream, hold);
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         long left =
                 hold.until().isAfter(now) ? Duration.between(now, hold.until()).toNanos() : 0;
         GateTable table = limits.table(ConcurrencyLimits.UPSTREAM + upstream);

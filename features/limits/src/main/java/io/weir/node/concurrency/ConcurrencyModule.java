@@ -12,7 +12,6 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +53,12 @@ public final class ConcurrencyModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         HoldService holds = admin.get(HoldService.class);
-        admin.add(new ConcurrencyResource(admin.config(), holds, admin.get(NodeCalls.class), InstantSource.system()));
-        admin.status().add("holds", () -> CompletableFuture.completedFuture(ofHolds(holds.holds(), Instant.now())));
+        admin.add(new ConcurrencyResource(admin.config(), holds, admin.get(NodeCalls.class), admin.clock()));
+        admin.status()
+                .add(
+                        "holds",
+                        () -> CompletableFuture.completedFuture(
+                                ofHolds(holds.holds(), admin.clock().instant())));
     }
 
     private static List<Finding> ofHolds(Map<String, HoldService.Hold> holds, Instant now) {

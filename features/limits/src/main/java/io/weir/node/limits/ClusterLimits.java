@@ -95,7 +95,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
     public static ClusterLimits start(ActorSystem<?> system) {
-        return start(system, InstantSource.system(), FormerQuotas.NONE);
+        return start(system, NodeScope.clock(system), FormerQuotas.NONE);
     }
 
     /** @param clock determines the periods of quotas */

@@ -20,6 +20,7 @@ import io.weir.protocol.http.value.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,11 +42,14 @@ public final class ConsumerLimitsResource implements AdminExtension {
     private record Bucket(String consumer, Policy.RateLimit policy, List<String> key, String keyText) {}
 
     private final LimitQuery limits;
+    private final InstantSource clock;
     private final ClusterUsage usage;
     private final StoredConsumers stored;
     private final ConsumerKeys keys;
 
-    public ConsumerLimitsResource(LimitQuery limits, ClusterUsage usage, StoredConsumers stored, ConsumerKeys keys) {
+    public ConsumerLimitsResource(
+            LimitQuery limits, ClusterUsage usage, StoredConsumers stored, ConsumerKeys keys, InstantSource clock) {
+        this.clock = clock;
         this.keys = keys;
         this.stored = stored;
         this.limits = limits;
@@ -75,7 +79,7 @@ public final class ConsumerLimitsResource implements AdminExtension {
     private CompletionStage<Stream<UsageReport.Row>> busiest(Map<Dimension, String> where, Duration period) {
         ClusterUsage.Selection pairs = new ClusterUsage.Selection(
                 List.of(Dimension.CONSUMER, Dimension.ROUTE), where, ClusterUsage.Sort.REQUESTS, MAX_PAIRS);
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         return usage.stored(new ClusterUsage.Query(now.minus(period), now, pairs, Optional.empty(), false))
                 .thenApply(report -> report.rows().stream());
     }

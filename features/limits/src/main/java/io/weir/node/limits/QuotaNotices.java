@@ -42,7 +42,7 @@ final class QuotaNotices {
             return;
         }
         Thresholds.Subject subject = Thresholds.Subject.of(exchange, policy.keys());
-        if (subject != null && entry.periodEnd().isAfter(Instant.now())) {
+        if (subject != null && entry.periodEnd().isAfter(exchange.clock().instant())) {
             thresholds.reached(new Thresholds.Use(
                     "quota",
                     policy.name(),

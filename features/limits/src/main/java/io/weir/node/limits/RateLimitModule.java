@@ -24,7 +24,6 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Stage;
 import io.weir.protocol.admin.LimitView;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -136,8 +135,7 @@ public final class RateLimitModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         ClusterLimits limits = node.provide(
-                ClusterLimits.class,
-                ClusterLimits.start(node.system(), InstantSource.system(), node.get(FormerQuotas.class)));
+                ClusterLimits.class, ClusterLimits.start(node.system(), node.clock(), node.get(FormerQuotas.class)));
         node.snapshots().onRemoval(limits::retain);
         node.snapshots().onActivate(live -> {
             // A node that joins again keeps its credit while it has no revision.
@@ -157,7 +155,7 @@ public final class RateLimitModule implements NodeModule {
         StoredConsumers stored = admin.get(StoredConsumers.class);
         admin.add(new LimitResource(admin.config(), limits, stored));
         admin.add(new ConsumerLimitsResource(
-                limits, admin.get(ClusterUsage.class), stored, admin.get(ConsumerKeys.class)));
+                limits, admin.get(ClusterUsage.class), stored, admin.get(ConsumerKeys.class), admin.clock()));
         admin.changes().addCounts((consumer, config) -> config.policies().stream()
                 .filter(Policy.RateLimit.class::isInstance)
                 .map(Policy.RateLimit.class::cast)

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public final class BudgetCounters {
     private static final Logger LOG = LoggerFactory.getLogger(BudgetCounters.class);
 
-    final BudgetNotices notices = new BudgetNotices(InstantSource.system());
+    final BudgetNotices notices;
 
     private final Spending spending;
     private final LongAdder cost = new LongAdder();
@@ -20,7 +20,8 @@ public final class BudgetCounters {
     private final LongAdder overruns = new LongAdder();
     private final LogThrottle warnings = new LogThrottle();
 
-    public BudgetCounters(Spending spending) {
+    public BudgetCounters(Spending spending, InstantSource clock) {
+        notices = new BudgetNotices(clock);
         this.spending = spending;
     }
 

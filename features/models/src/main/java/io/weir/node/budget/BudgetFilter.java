@@ -185,7 +185,7 @@ final class BudgetFilter implements Filter {
         BudgetKey whose = BudgetKey.ofRequest(policy.keys(), keys, exchange);
         long ceiling = policy.amountOf(whose.text(), whose.plan());
         String key = whose.id();
-        Instant end = policy.periodEnd(Instant.now());
+        Instant end = policy.periodEnd(exchange.clock().instant());
         DryRun dry = DryRun.of(exchange);
         if (dry != null) {
             return dry.isReplay()
@@ -265,7 +265,9 @@ final class BudgetFilter implements Filter {
             exchange.response()
                     .addHeader(
                             "Retry-After",
-                            Long.toString(Duration.between(Instant.now(), end).toSeconds() + 1));
+                            Long.toString(Duration.between(exchange.clock().instant(), end)
+                                            .toSeconds()
+                                    + 1));
         }
         return deny(exchange, EXCEEDED.withDetail(detail + (policy.period().isPresent() ? " until " + end : "") + "."));
     }

@@ -24,7 +24,6 @@ import io.weir.policy.api.Stage;
 import io.weir.protocol.admin.SpendReport;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -162,13 +161,13 @@ public final class BudgetModule implements NodeModule {
 
     @Override
     public void start(NodeContext node) {
-        node.provide(BudgetCounters.class, new BudgetCounters(node.get(Spending.class)))
+        node.provide(BudgetCounters.class, new BudgetCounters(node.get(Spending.class), node.clock()))
                 .registerMetrics(node.metrics());
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
-        Budgets budgets = new Budgets(admin.get(PolicyStates.class), InstantSource.system());
+        Budgets budgets = new Budgets(admin.get(PolicyStates.class), admin.clock());
         BudgetDirectory directory = new BudgetDirectory(admin.config(), admin.get(StoredConsumers.class));
         BudgetStatus status = new BudgetStatus(
                 directory, budgets, admin.get(BudgetCounters.class).notices, admin.get(NodeCalls.class));

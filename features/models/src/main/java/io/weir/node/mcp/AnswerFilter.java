@@ -11,6 +11,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.value.IpAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,18 +43,22 @@ final class AnswerFilter implements Filter {
                 call.method(),
                 call.tool(),
                 consumer == null ? IpAddress.text(exchange.head().clientAddress()) : consumer.key());
-        round.onQuestion(() -> state.raise(key, 1, midnight(), UUID.randomUUID().toString()));
+        InstantSource clock = exchange.clock();
+        round.onQuestion(
+                () -> state.raise(key, 1, midnight(clock), UUID.randomUUID().toString()));
         if (!round.claimsAnswer) {
             return Outcome.CONTINUE;
         }
-        return exchange.await(state.reserve(key, 1, 0, midnight()).exceptionally(failure -> Optional.empty()), paid -> {
-            round.counted = paid.isPresent();
-            paid.ifPresent(reservation -> exchange.onEnd(() -> reservation.settle(Math.min(1, exchange.timesSent()))));
-            return Outcome.CONTINUE;
-        });
+        return exchange.await(
+                state.reserve(key, 1, 0, midnight(clock)).exceptionally(failure -> Optional.empty()), paid -> {
+                    round.counted = paid.isPresent();
+                    paid.ifPresent(
+                            reservation -> exchange.onEnd(() -> reservation.settle(Math.min(1, exchange.timesSent()))));
+                    return Outcome.CONTINUE;
+                });
     }
 
-    private static Instant midnight() {
-        return Instant.now().truncatedTo(ChronoUnit.DAYS).plus(Duration.ofDays(1));
+    private static Instant midnight(InstantSource clock) {
+        return clock.instant().truncatedTo(ChronoUnit.DAYS).plus(Duration.ofDays(1));
     }
 }

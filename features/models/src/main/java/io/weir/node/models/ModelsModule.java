@@ -12,7 +12,6 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.log.Command;
 import io.weir.policy.api.Stage;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +89,7 @@ public final class ModelsModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         ClusterLog log = ClusterLog.get(node.system());
-        ProviderPauses pauses = node.provide(ProviderPauses.class, new ProviderPauses(InstantSource.system()));
+        ProviderPauses pauses = node.provide(ProviderPauses.class, new ProviderPauses(node.clock()));
         log.subscribe(ProviderPauses.SET, pauses::onShared);
         pauses.shareThrough(changes -> log.publish(Command.of(ProviderPauses.SET, changes)));
     }

@@ -72,7 +72,7 @@ class BudgetOnTheWireTest {
     }
 
     private BudgetCounters counters() {
-        return new BudgetCounters((consumer, model, spend) -> spent.add(spend));
+        return new BudgetCounters((consumer, model, spend) -> spent.add(spend), InstantSource.system());
     }
 
     private TestGateway gateway(TestBackend backend, String policies) {

@@ -14,6 +14,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -99,7 +100,7 @@ class QuestionsTest {
                 TestGateway gateway = TestGateway.start(
                         ports -> ports.with(Limiter.Limiters.class, new OneCall())
                                 .with(Spending.class, spending)
-                                .with(BudgetCounters.class, new BudgetCounters(spending)),
+                                .with(BudgetCounters.class, new BudgetCounters(spending, InstantSource.system())),
                         DOCUMENT.formatted(server.address()));
                 WireClient client = gateway.client()) {
             assertThat(call(client, "")).contains("input_required");

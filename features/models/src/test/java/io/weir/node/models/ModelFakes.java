@@ -11,12 +11,12 @@ import java.time.InstantSource;
 public final class ModelFakes implements FakeServices, FakeNode.Feature {
     @Override
     public void addTo(FakeNode node) {
-        node.provide(BudgetCounters.class, new BudgetCounters(Spending.NONE));
+        node.provide(BudgetCounters.class, new BudgetCounters(Spending.NONE, InstantSource.system()));
     }
 
     @Override
     public NodeServices addTo(NodeServices services) {
-        return services.with(BudgetCounters.class, new BudgetCounters(Spending.NONE))
+        return services.with(BudgetCounters.class, new BudgetCounters(Spending.NONE, InstantSource.system()))
                 .with(ProviderPauses.class, new ProviderPauses(InstantSource.system()));
     }
 }

@@ -11,7 +11,6 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.StatusReport.Finding;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +22,8 @@ import java.util.stream.Collectors;
 public final class BillingModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
-        CountingNodes counting = new CountingNodes(node.calls(), node.get(ClusterUsage.class), InstantSource.system());
-        ClusterBills bills = new ClusterBills(node.system(), node.services(), counting, InstantSource.system());
+        CountingNodes counting = new CountingNodes(node.calls(), node.get(ClusterUsage.class), node.clock());
+        ClusterBills bills = new ClusterBills(node.system(), node.services(), counting, node.clock());
         node.provide(ClusterBills.class, bills);
         node.provide(BillReports.class, bills);
     }
@@ -42,7 +41,7 @@ public final class BillingModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         BillReports bills = admin.get(BillReports.class);
-        admin.add(new BillResource(bills, InstantSource.system()));
+        admin.add(new BillResource(bills, admin.clock()));
         admin.status().addQuick(() -> findings(bills));
         admin.changes().addWarnings(next -> repriced(admin.config().live().document(), next));
     }

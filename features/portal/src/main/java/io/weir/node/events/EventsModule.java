@@ -12,7 +12,6 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Thresholds;
 import io.weir.protocol.admin.EventsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +27,7 @@ public final class EventsModule implements NodeModule {
                         node.get(StoredConsumers.class),
                         node.get(HttpCalls.class),
                         node.localSecrets(),
-                        InstantSource.system()));
+                        node.clock()));
         node.provide(ConsumerStore.class, node.get(ConsumerStore.class).observedBy(events.ofConsumers()));
         node.provide(Thresholds.class, events.thresholds());
         node.provide(EventReports.class, events.reports());

@@ -2,7 +2,6 @@ package io.weir.node.events;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.support.Daemons;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,12 +29,7 @@ public final class LeaderLoop {
         this.system = system;
         this.clock = clock;
         this.step = step;
-        OnDemandTask.Scheduler timer = Periodic.scheduler(system);
-        task = new OnDemandTask(
-                name,
-                INTERVAL,
-                (run, delay) -> timer.schedule(() -> Daemons.start("weir-" + name, run), delay),
-                this::run);
+        task = Periodic.onDemandOnThread(system, name, INTERVAL, this::run);
     }
 
     public void wake() {

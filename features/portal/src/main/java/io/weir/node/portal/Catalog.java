@@ -14,6 +14,7 @@ import io.weir.node.budget.BudgetPolicy;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.support.ContractSource;
 import java.net.URI;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -118,8 +119,8 @@ final class Catalog {
     }
 
     /** Reads files, so it blocks. */
-    Catalog(GatewayConfig configuration, ConfigFiles reader) {
-        this(configuration);
+    Catalog(GatewayConfig configuration, ConfigFiles reader, Instant now) {
+        this(configuration, now);
         entries.stream()
                 .filter(entry -> !entry.plans.isEmpty())
                 .flatMap(entry -> entry.described().stream())
@@ -129,7 +130,7 @@ final class Catalog {
     }
 
     /** Without the files, and so without {@link #documents}. */
-    Catalog(GatewayConfig configuration) {
+    Catalog(GatewayConfig configuration, Instant now) {
         this.configuration = configuration;
         Map<String, Policy> policies = new HashMap<>();
         configuration.policies().forEach(policy -> policies.put(policy.name(), policy));
@@ -144,7 +145,7 @@ final class Catalog {
             api.versions().stream()
                     .sorted(Comparator.comparing(version -> !version.isDefault()))
                     .filter(version -> version.sunset()
-                            .filter(day -> !day.isAfter(LocalDate.now(ZoneOffset.UTC)))
+                            .filter(day -> !day.isAfter(LocalDate.ofInstant(now, ZoneOffset.UTC)))
                             .isEmpty())
                     .forEach(version -> add(
                             api.name(),

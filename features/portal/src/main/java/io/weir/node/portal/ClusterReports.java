@@ -9,6 +9,7 @@ import io.weir.node.limits.ClusterLimits;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
+import io.weir.node.support.NodeClock;
 import io.weir.node.telemetry.LogReader;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.DailyUsage;
@@ -16,7 +17,6 @@ import io.weir.node.usage.SpendReports;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.SpendReport;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
@@ -30,10 +30,13 @@ public final class ClusterReports implements PortalServices.Reports {
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeServices node;
-    private final AtomicLong flushed = new AtomicLong(System.nanoTime() - FLUSH_NANOS);
+    private final NodeClock clock;
+    private final AtomicLong flushed;
 
-    public ClusterReports(NodeServices node) {
+    public ClusterReports(NodeServices node, NodeClock clock) {
+        this.clock = clock;
         this.node = node;
+        flushed = new AtomicLong(clock.nanos() - FLUSH_NANOS);
     }
 
     @Override
@@ -43,13 +46,13 @@ public final class ClusterReports implements PortalServices.Reports {
 
     @Override
     public CompletionStage<SpendReport.Budget> budget(BudgetPolicy budget, String consumer, String plan) {
-        return new Budgets(node.get(PolicyStates.class), InstantSource.system())
+        return new Budgets(node.get(PolicyStates.class), clock)
                 .view(budget, consumer.getBytes(StandardCharsets.UTF_8), consumer, plan);
     }
 
     @Override
     public CompletionStage<DailyUsage.History> history(String consumer, LocalDate from) {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         long last = flushed.get();
         boolean flush = now - last >= FLUSH_NANOS && flushed.compareAndSet(last, now);
         return node.get(ClusterUsage.class).history(consumer, from, flush);

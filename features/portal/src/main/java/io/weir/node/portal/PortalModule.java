@@ -20,7 +20,6 @@ import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
 import java.nio.file.Files;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -108,7 +107,7 @@ public final class PortalModule implements NodeModule {
             PortalApi api = new PortalApi(
                     portal,
                     login,
-                    new Catalog(configuration, gateway.files()),
+                    new Catalog(configuration, gateway.files(), gateway.clock().instant()),
                     services,
                     gateway.service(Revocations.class));
             return new PortalFilter(
@@ -179,8 +178,8 @@ public final class PortalModule implements NodeModule {
                 PortalServices.class,
                 new PortalServices(
                         node.get(ConsumerStore.class),
-                        new ClusterReports(node.services()),
-                        InstantSource.system(),
+                        new ClusterReports(node.services(), node.clock()),
+                        node.clock(),
                         node.get(ClusterAudit.class)::append,
                         () -> node.snapshots().current().revision()));
     }

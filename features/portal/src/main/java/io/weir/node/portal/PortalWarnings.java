@@ -5,6 +5,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import java.net.URI;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,7 @@ final class PortalWarnings {
                         == 1) {
             warnings.add("visitors cannot log in; give oidc login: " + prefix + "/login");
         }
-        Catalog catalog = new Catalog(configuration);
+        Catalog catalog = new Catalog(configuration, Instant.now());
         List<Catalog.Entry> entries =
                 portal.plans().stream().flatMap(catalog::opened).toList();
         List<Optional<String>> advice = sites(route, oidc.flatMap(Credential.Oidc::baseUrl), configuration)

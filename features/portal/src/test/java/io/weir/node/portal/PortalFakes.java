@@ -7,6 +7,7 @@ import io.weir.node.billing.FakeBills;
 import io.weir.node.events.EventReports;
 import io.weir.node.state.NodeServices;
 import io.weir.node.testkit.FakeServices;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestConsumers;
 import io.weir.protocol.admin.EventsReport;
 import java.time.InstantSource;
@@ -22,7 +23,7 @@ public final class PortalFakes implements FakeServices, FakeNode.Feature {
                 PortalServices.class,
                 new PortalServices(
                         new TestConsumers().store(List::of),
-                        new ClusterReports(NodeServices.NONE),
+                        new ClusterReports(NodeServices.NONE, new TestClock()),
                         InstantSource.system(),
                         CompletableFuture::completedFuture,
                         () -> 1));

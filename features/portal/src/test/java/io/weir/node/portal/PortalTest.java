@@ -181,7 +181,8 @@ class PortalTest {
     private record Recorded(ClusterLimits limits) implements PortalServices.Reports {
         @Override
         public CompletionStage<LimitView> limit(Policy.RateLimit limit, String consumer) {
-            return new ClusterReports(NodeServices.NONE.with(ClusterLimits.class, limits)).limit(limit, consumer);
+            return new ClusterReports(NodeServices.NONE.with(ClusterLimits.class, limits), new TestClock())
+                    .limit(limit, consumer);
         }
 
         @Override

@@ -84,7 +84,7 @@ public final class ClusterAlerts implements AutoCloseable {
     private volatile boolean leaving;
 
     private final NodeCalls calls;
-    private final OnDemandTask timer = new OnDemandTask("alerts", INTERVAL, worker.scheduler(), this::evaluate);
+    private final OnDemandTask timer;
 
     /** What the last complete election was based on. Confined to the worker, like {@link #decides}. */
     private Optional<Election.Term> term = Optional.empty();
@@ -105,6 +105,7 @@ public final class ClusterAlerts implements AutoCloseable {
         this.sender = sender;
         this.clock = clock;
         this.calls = calls;
+        timer = new OnDemandTask("alerts", INTERVAL, worker.scheduler(calls.timers()), this::evaluate);
         self = calls.self();
         startedMillis = clock.millis();
         election = new Election<>(calls, candidate -> candidate.revision() > 0, RANK);

@@ -81,7 +81,7 @@ public final class ClusterErrors implements AutoCloseable {
 
     private final Worker worker = new Worker("weir-errors");
     private final Queue<ErrorCollector.Cell> changed = new ConcurrentLinkedQueue<>();
-    private final OnDemandTask counting = new OnDemandTask("errors-count", COLLECT, worker.scheduler(), this::count);
+    private final OnDemandTask counting;
     private final CursorPull<Cursor> copies;
     private final Function<Query, CompletionStage<ErrorsReport>> listing;
     private final Function<String, CompletionStage<Found>> finding;
@@ -98,6 +98,7 @@ public final class ClusterErrors implements AutoCloseable {
             throws IOException {
         this.notes = notes;
         this.calls = calls;
+        counting = new OnDemandTask("errors-count", COLLECT, worker.scheduler(calls.timers()), this::count);
         this.clock = clock;
         this.revision = revision;
         PrivateFiles.open(folder);
@@ -107,7 +108,7 @@ public final class ClusterErrors implements AutoCloseable {
             return true;
         });
         calls.serve(CHANGES, fetch -> worker.call(() -> (fetch.collect() ? collect() : store).since(fetch.cursor())));
-        copies = new CursorPull<>(COPY, calls, worker.scheduler(), new Copy());
+        copies = new CursorPull<>(COPY, calls, worker.scheduler(calls.timers()), new Copy());
         listing = calls.onCore(LIST, this::listHere);
         finding = calls.onCore(
                 FIND,

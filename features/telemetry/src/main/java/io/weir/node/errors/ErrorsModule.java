@@ -8,7 +8,6 @@ import io.weir.node.feature.NodeModule;
 import io.weir.node.usage.NameCheck;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Set;
 
 /** Groups the errors of all nodes. */
@@ -34,7 +33,7 @@ public final class ErrorsModule implements NodeModule {
                     node.settings().dataDir().resolve("errors"),
                     process.calls(),
                     ConditionalEntries.startLasting(node.system(), NOTES),
-                    InstantSource.system(),
+                    node.clock(),
                     () -> process.snapshot().get().revision());
             started.start();
             process.observers().observe(started::forLoop);
@@ -48,8 +47,9 @@ public final class ErrorsModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         ClusterErrors errors = admin.get(ClusterErrors.class);
-        admin.add(new ErrorResource(errors, admin.get(NameCheck.class), InstantSource.system()));
+        admin.add(new ErrorResource(errors, admin.get(NameCheck.class), admin.clock()));
         admin.status().add("errors", () -> errors.list(FAILURES)
-                .thenApply(report -> ErrorFindings.ofErrors(report, Instant.now())));
+                .thenApply(
+                        report -> ErrorFindings.ofErrors(report, admin.clock().instant())));
     }
 }

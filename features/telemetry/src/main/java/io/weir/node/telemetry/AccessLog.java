@@ -13,6 +13,7 @@ import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.ChannelWriter;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.JsonLine.AddressFormatter;
 import io.weir.node.telemetry.JsonLine.TimestampFormatter;
 import io.weir.node.telemetry.LineWriter.LineRing;
@@ -25,6 +26,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.Map;
@@ -38,8 +40,9 @@ final class AccessLog {
     private final @Nullable LineWriter writer;
 
     private final NodeSettings.AccessLog settings;
+    private final InstantSource clock;
 
-    private AccessLog(@Nullable LineWriter writer, NodeSettings.AccessLog settings) {
+    private AccessLog(@Nullable LineWriter writer, NodeSettings.AccessLog settings, InstantSource clock) {
         // Reports mistakes before the node joins. The default has none, and a node without a log need not load the
         // formatter.
         if (!settings.format().equals("json") || !settings.fields().isEmpty()) {
@@ -47,27 +50,30 @@ final class AccessLog {
         }
         this.settings = settings;
         this.writer = writer;
+        this.clock = clock;
     }
 
     /** Starts the writer. The file is opened on the first line and reopened after failures. */
-    static AccessLog start(NodeSettings.AccessLog settings) {
+    static AccessLog start(NodeSettings.AccessLog settings, InstantSource clock, PeriodicWork timers) {
 
         if (settings.to() instanceof NodeSettings.Target.Syslog syslog) {
-            return to(new SyslogSink(syslog), settings);
+            return to(new SyslogSink(syslog, clock), settings, clock, timers);
         }
         if (settings.to() instanceof NodeSettings.Target.File file) {
             return to(
                     new RotatingFile(file.path(), settings.rotateBytes(), settings.keep(), FileChannel::write),
-                    settings);
+                    settings,
+                    clock,
+                    timers);
         }
         return settings.to() instanceof NodeSettings.Target.Stdout
-                ? to(new StandardOutput(), settings)
-                : new AccessLog(null, settings);
+                ? to(new StandardOutput(), settings, clock, timers)
+                : new AccessLog(null, settings, clock);
     }
 
-    static AccessLog to(LineSink sink, NodeSettings.AccessLog settings) {
-        LineWriter writer = new LineWriter(sink);
-        AccessLog log = new AccessLog(writer, settings);
+    static AccessLog to(LineSink sink, NodeSettings.AccessLog settings, InstantSource clock, PeriodicWork timers) {
+        LineWriter writer = new LineWriter(sink, timers.of("access-log"));
+        AccessLog log = new AccessLog(writer, settings, clock);
         writer.start();
         return log;
     }
@@ -81,7 +87,7 @@ final class AccessLog {
     /** A logger for one loop, or null if the log is disabled. */
     @Nullable
     ForLoop forLoop() {
-        return writer == null ? null : new ForLoop(writer.newRing(), settings);
+        return writer == null ? null : new ForLoop(writer.newRing(), settings, clock);
     }
 
     /** Lines lost since the start. */
@@ -104,9 +110,11 @@ final class AccessLog {
         private final long slowNanos;
         private final TcpLine tcpLine = new TcpLine(new JsonLine());
         private final LineRing ring;
+        private final InstantSource clock;
 
-        private ForLoop(LineRing ring, NodeSettings.AccessLog settings) {
+        private ForLoop(LineRing ring, NodeSettings.AccessLog settings, InstantSource clock) {
             this.ring = ring;
+            this.clock = clock;
             line = new AccessLogFormatter(settings.format(), settings.fields());
             filter = settings.filter();
             filter.statuses().forEach(statuses::set);
@@ -128,12 +136,12 @@ final class AccessLog {
             if (!isLogged(exchange)) {
                 return;
             }
-            JsonLine json = line.of(exchange, System.currentTimeMillis());
+            JsonLine json = line.of(exchange, clock.millis());
             ring.offer(json.bytes(), json.length());
         }
 
         void log(TcpRecord record) {
-            JsonLine json = tcpLine.of(record, System.currentTimeMillis());
+            JsonLine json = tcpLine.of(record, clock.millis());
             ring.offer(json.bytes(), json.length());
         }
     }

@@ -33,8 +33,8 @@ final class Exemplars {
     }
 
     /** Converts Prometheus' text format, which is the only one that Kamon writes. */
-    String openMetrics(String text) {
-        long clockOffset = WallClock.offsetNanos();
+    String openMetrics(String text, WallClock clock) {
+        long clockOffset = clock.offsetNanos();
         StringBuilder out = new StringBuilder(text.length());
         text.lines().forEach(line -> {
             out.append(

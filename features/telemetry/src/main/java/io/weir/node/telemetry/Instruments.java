@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.weir.node.telemetry.Measure.LatencyBuckets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -49,9 +50,14 @@ final class Instruments {
             PrometheusSettings.readSettings(SETTINGS.getConfig("kamon.prometheus"));
 
     final Exemplars exemplars = new Exemplars();
+    private final InstantSource clock;
     private final Map<Family, Map<TagSet, Long>> counters = new LinkedHashMap<>();
     private final Map<Family, Map<TagSet, Double>> gauges = new LinkedHashMap<>();
     private final Map<Family, Map<TagSet, long[]>> histograms = new LinkedHashMap<>();
+
+    Instruments(InstantSource clock) {
+        this.clock = clock;
+    }
 
     record Family(String id, String help, MeasurementUnit unit) {
         Family(String id, String help) {
@@ -91,7 +97,7 @@ final class Instruments {
 
     /** The cumulative counters and histograms, and the current gauges. */
     PeriodSnapshot read() {
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         // Private registries avoid the global one's threads, agent and banner.
         MetricRegistry described = new MetricRegistry(SETTINGS, new Clock.Anchored());
         MetricRegistry registry = new MetricRegistry(SETTINGS, new Clock.Anchored());

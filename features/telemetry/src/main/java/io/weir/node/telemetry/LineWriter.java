@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 final class LineWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LineWriter.class);
     private static final long LOOK_NANOS = 50_000_000;
-    private static final PeriodicWork RUNS = PeriodicWork.of("access-log");
     private static final long RETRY_NANOS = 1_000_000_000;
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int RING_BYTES = 512 * 1024;
@@ -29,6 +28,7 @@ final class LineWriter implements Runnable {
     private final List<LineRing> rings = new CopyOnWriteArrayList<>();
     private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
     private final LineSink sink;
+    private final PeriodicWork.Timer runs;
     private final Thread thread = new Thread(() -> EssentialThreads.run(this), "weir-access-log");
     private volatile boolean closing;
     private volatile boolean asleep;
@@ -37,7 +37,8 @@ final class LineWriter implements Runnable {
     private boolean failing;
     private long retryAt;
 
-    LineWriter(LineSink sink) {
+    LineWriter(LineSink sink, PeriodicWork.Timer runs) {
+        this.runs = runs;
         this.sink = sink;
         thread.setDaemon(true);
     }
@@ -83,7 +84,7 @@ final class LineWriter implements Runnable {
             if (reopens.getAndSet(false)) {
                 closeSink();
             }
-            RUNS.countRun();
+            runs.countRun();
             // The flag is set one interval before the thread sleeps, so a line that did not see it is written first.
             boolean wasAsleep = asleep;
             boolean idle = !writeAll();

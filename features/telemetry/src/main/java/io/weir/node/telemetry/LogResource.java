@@ -20,7 +20,6 @@ import io.weir.node.telemetry.LogReader.Query;
 import io.weir.node.usage.NameCheck;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -109,7 +108,7 @@ public final class LogResource implements AdminExtension {
                             : AdminResponses.text(200, type, first);
                     boolean found = replies.byNode().values().stream()
                             .anyMatch(reply -> !reply.lines().isEmpty());
-                    return names.ofFilters(call, found, Instant.now())
+                    return names.ofFilters(call, found, calls.clock().instant())
                             .thenApply(unknown -> NameCheck.withHeader(response, unknown));
                 });
     }

@@ -10,12 +10,14 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.weir.config.formation.OtlpSettings;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.RepeatedTask;
 import io.weir.node.telemetry.RequestRecorder.EndedTrace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,14 +41,17 @@ final class OtlpExport {
 
     private final OtlpSettings settings;
     private final Resource resource;
-    private final long startNanos = WallClock.nowNanos();
+    private final long startNanos;
+    private final WallClock wall;
     private final List<Supplier<CompletableFuture<?>>> flushes = new ArrayList<>();
     private final List<Runnable> shutdowns = new ArrayList<>();
     private final LongAdder failures = new LongAdder();
     private @Nullable BatchQueue<EndedTrace> traces;
     private @Nullable BatchQueue<String> lines;
 
-    OtlpExport(OtlpSettings settings, String version) throws IOException {
+    OtlpExport(OtlpSettings settings, String version, WallClock wall) throws IOException {
+        this.wall = wall;
+        startNanos = wall.nowNanos();
         this.settings = settings;
         ResourceBuilder builder = Resource.builder().put("service.version", version);
         settings.resource().forEach(builder::put);
@@ -64,7 +69,7 @@ final class OtlpExport {
         shutdowns.add(exporter::shutdown);
         traces = queue("traces", to, batch -> {
             List<SpanData> spans = new ArrayList<>();
-            long clockOffset = WallClock.offsetNanos();
+            long clockOffset = wall.offsetNanos();
             batch.forEach(trace -> new OtlpSpans(trace, resource, clockOffset).addTo(spans));
             return exporter.export(spans);
         });
@@ -77,7 +82,7 @@ final class OtlpExport {
                 "logs",
                 to,
                 batch -> exporter.export(batch.stream()
-                        .map(line -> OtlpLogRecord.of(line, resource))
+                        .map(line -> OtlpLogRecord.of(line, resource, wall.nowNanos()))
                         .toList()));
     }
 
@@ -91,7 +96,7 @@ final class OtlpExport {
     }
 
     /** Does nothing if metrics are off. */
-    void startMetrics(Supplier<PeriodSnapshot> metrics) throws IOException {
+    void startMetrics(Supplier<PeriodSnapshot> metrics, PeriodicWork timers) throws IOException {
         if (settings.metrics().isEmpty()) {
             return;
         }
@@ -100,7 +105,7 @@ final class OtlpExport {
         MetricExporter exporter = OtlpExporters.metrics(to);
         Runnable send = () -> {
             try {
-                for (var batch : OtlpMetrics.batches(metrics.get(), resource, startNanos)) {
+                for (var batch : OtlpMetrics.batches(metrics.get(), resource, startNanos, wall.nowNanos())) {
                     if (!await(exporter.export(batch), to)) {
                         break; // the next export has the totals
                     }
@@ -110,9 +115,10 @@ final class OtlpExport {
             }
         };
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Daemons.named("weir-otlp-metrics"));
-        long millis = PeriodicWork.register("otlp-metrics", settings.metricsInterval())
-                .toMillis();
-        timer.scheduleWithFixedDelay(new RepeatedTask("otlp-metrics", send), millis, millis, TimeUnit.MILLISECONDS);
+        long millis =
+                timers.register("otlp-metrics", settings.metricsInterval()).toMillis();
+        timer.scheduleWithFixedDelay(
+                new RepeatedTask(timers, "otlp-metrics", send), millis, millis, TimeUnit.MILLISECONDS);
         flushes.add(() -> CompletableFuture.runAsync(send, timer));
         shutdowns.add(timer::shutdownNow);
         shutdowns.add(exporter::shutdown);
@@ -150,9 +156,12 @@ final class OtlpExport {
     }
 
     /** Sends what is left, waiting at most 2 s. */
-    void close() {
-        CompletableFuture.allOf(flushes.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
+    void close(NodeClock clock) {
+        clock.completeOnTimeout(
+                        CompletableFuture.allOf(
+                                flushes.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new)),
+                        null,
+                        Duration.ofSeconds(CLOSE_SECONDS))
                 .join();
         flushes.clear();
         shutdowns.forEach(Runnable::run);

@@ -29,7 +29,7 @@ record OtlpLogRecord(
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The fields of a JSON line become attributes, and link the record to its span. */
-    static LogRecordData of(String line, Resource resource) {
+    static LogRecordData of(String line, Resource resource, long nowNanos) {
         JsonNode fields = fields(line);
         AttributesBuilder attributes = Attributes.builder();
         for (Map.Entry<String, JsonNode> field : fields.properties()) {
@@ -46,7 +46,7 @@ record OtlpLogRecord(
                 TraceFlags.getDefault(),
                 TraceState.getDefault());
         return new OtlpLogRecord(
-                resource, line, time(fields.path("time").asText()), WallClock.nowNanos(), span, attributes.build());
+                resource, line, time(fields.path("time").asText()), nowNanos, span, attributes.build());
     }
 
     private static JsonNode fields(String line) {

@@ -34,7 +34,7 @@ final class OtlpMetrics {
     private final List<List<MetricData>> batches = new ArrayList<>();
     private final Resource resource;
     private final long startNanos;
-    private final long nowNanos = WallClock.nowNanos();
+    private final long nowNanos;
     private int room;
 
     /** The components are named after the methods that they implement. */
@@ -48,14 +48,15 @@ final class OtlpMetrics {
             Data<?> getData)
             implements MetricData {}
 
-    private OtlpMetrics(Resource resource, long startNanos) {
+    private OtlpMetrics(Resource resource, long startNanos, long nowNanos) {
         this.resource = resource;
         this.startNanos = startNanos;
+        this.nowNanos = nowNanos;
     }
 
     /** @param startNanos when counting began, in Unix time */
-    static List<List<MetricData>> batches(PeriodSnapshot reading, Resource resource, long startNanos) {
-        OtlpMetrics to = new OtlpMetrics(resource, startNanos);
+    static List<List<MetricData>> batches(PeriodSnapshot reading, Resource resource, long startNanos, long nowNanos) {
+        OtlpMetrics to = new OtlpMetrics(resource, startNanos, nowNanos);
         for (var metric : asJava(reading.counters())) {
             to.add(
                     metric,

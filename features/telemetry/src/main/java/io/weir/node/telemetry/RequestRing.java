@@ -27,11 +27,16 @@ final class RequestRing implements RecentRequests {
     private static final long UNUSED = -1;
 
     private final long run = ThreadLocalRandom.current().nextLong() | 1;
+    private final WallClock clock;
     private final AtomicReferenceArray<Slot> full = new AtomicReferenceArray<>(FULL_BLOCKS);
     private final AtomicLong swaps = new AtomicLong();
     private final AtomicLong tickets = new AtomicLong();
     private final Queue<Slot> slots = new ConcurrentLinkedQueue<>();
     private final List<Writer> writers = new CopyOnWriteArrayList<>();
+
+    RequestRing(WallClock clock) {
+        this.clock = clock;
+    }
 
     private static final class Slot {
         final RequestBlock block = new RequestBlock();
@@ -114,7 +119,7 @@ final class RequestRing implements RecentRequests {
                         ? cursor.counts().get(loop)
                         : 0);
         long before = Arrays.stream(at).sum();
-        long clockOffset = WallClock.offsetNanos();
+        long clockOffset = clock.offsetNanos();
         List<Request> found = new ArrayList<>();
         int examined = 0;
         for (View view : oldestFirst(at.length)) {

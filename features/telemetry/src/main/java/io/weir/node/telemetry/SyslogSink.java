@@ -10,7 +10,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +22,12 @@ final class SyslogSink implements LineWriter.LineSink {
     private static final int CONNECT_MILLIS = 2_000;
 
     private final NodeSettings.Target.Syslog target;
+    private final InstantSource clock;
     private final String origin = " " + hostName() + " weir - access - ";
     private @Nullable WritableByteChannel open;
 
-    SyslogSink(NodeSettings.Target.Syslog target) {
+    SyslogSink(NodeSettings.Target.Syslog target, InstantSource clock) {
+        this.clock = clock;
         this.target = target;
     }
 
@@ -39,8 +41,8 @@ final class SyslogSink implements LineWriter.LineSink {
 
     @Override
     public void write(ByteBuffer lines) throws IOException {
-        byte[] header =
-                (PRIORITY + Instant.now().truncatedTo(ChronoUnit.MILLIS) + origin).getBytes(StandardCharsets.US_ASCII);
+        byte[] header = (PRIORITY + clock.instant().truncatedTo(ChronoUnit.MILLIS) + origin)
+                .getBytes(StandardCharsets.US_ASCII);
         try {
             WritableByteChannel channel = open == null ? connect() : open;
             for (int at = lines.position(); at < lines.limit(); at++) {

@@ -13,12 +13,13 @@ import io.weir.node.state.RecentRequests;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.support.CollectorPauses;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.NodeClock;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Instruments.Family;
 import io.weir.node.telemetry.Instruments.MetricSource;
 import io.weir.node.versions.TrafficService.VersionCallers;
 import io.weir.policy.api.Caches;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,19 +37,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class Telemetry implements TrafficRecorder.Factory, ExchangeObservers, Metrics, AutoCloseable {
     private final SeriesTable series = new SeriesTable();
-    private final VersionCallerTracker versions = new VersionCallerTracker(InstantSource.system());
+    private final VersionCallerTracker versions;
+    private final NodeClock clock;
+    private final WallClock wall;
 
     private final CopyOnWriteArrayList<MetricSource> sources = new CopyOnWriteArrayList<>();
     private final List<Supplier<Consumer<ExchangeRecord>>> observers = new CopyOnWriteArrayList<>();
 
     private final AccessLog accessLog;
-    private final RequestRing recent = new RequestRing();
+    private final RequestRing recent;
     private final CollectorPauses pauses = CollectorPauses.ofProcess();
     private final OtlpSettings otlp;
     private final @Nullable OtlpExport export;
     private final List<Runnable> closing = new CopyOnWriteArrayList<>();
 
-    private Telemetry(AccessLog accessLog, OtlpSettings otlp, @Nullable OtlpExport export) {
+    private Telemetry(
+            AccessLog accessLog, OtlpSettings otlp, @Nullable OtlpExport export, NodeClock clock, WallClock wall) {
+        this.clock = clock;
+        this.wall = wall;
+        versions = new VersionCallerTracker(clock);
+        recent = new RequestRing(wall);
         this.otlp = otlp;
         this.export = export;
         this.accessLog = accessLog;
@@ -78,22 +86,33 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
 
     /** Returns at once: Kamon is loaded by the first scrape, and files are opened for the first line. */
     public static Telemetry start(NodeSettings.AccessLog accessLog) {
-        return new Telemetry(AccessLog.start(accessLog), OtlpSettings.OFF, null);
+        return start(accessLog, NodeClock.SYSTEM, new PeriodicWork());
+    }
+
+    private static Telemetry start(NodeSettings.AccessLog accessLog, NodeClock clock, PeriodicWork timers) {
+        return new Telemetry(
+                AccessLog.start(accessLog, clock, timers), OtlpSettings.OFF, null, clock, new WallClock(clock));
     }
 
     /** Also starts the export over OTLP, if that is on. */
-    public static Telemetry start(NodeSettings settings, String version) throws IOException {
+    public static Telemetry start(NodeSettings settings, String version, NodeClock clock, PeriodicWork timers)
+            throws IOException {
         NodeSettings.AccessLog log = settings.accessLog();
         settings.otlp().warnings().forEach(LoggerFactory.getLogger(Telemetry.class)::warn);
         if (!settings.otlp().isOn()) {
-            return start(log);
+            return start(log, clock, timers);
         }
-        OtlpExport export = new OtlpExport(settings.otlp(), version);
+        WallClock wall = new WallClock(clock);
+        OtlpExport export = new OtlpExport(settings.otlp(), version, wall);
         Telemetry telemetry = new Telemetry(
-                export.logSink().map(sink -> AccessLog.to(sink, log)).orElseGet(() -> AccessLog.start(log)),
+                export.logSink()
+                        .map(sink -> AccessLog.to(sink, log, clock, timers))
+                        .orElseGet(() -> AccessLog.start(log, clock, timers)),
                 settings.otlp(),
-                export);
-        export.startMetrics(telemetry::readMetrics);
+                export,
+                clock,
+                wall);
+        export.startMetrics(telemetry::readMetrics, timers);
         return telemetry;
     }
 
@@ -196,7 +215,7 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
     public synchronized String metricsText(boolean acceptsOpenMetrics) {
         Instruments current = scrape();
         return acceptsOpenMetrics && otlp.traces().isPresent()
-                ? current.exemplars.openMetrics(current.text())
+                ? current.exemplars.openMetrics(current.text(), wall)
                 : current.text();
     }
 
@@ -205,7 +224,7 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
     }
 
     private Instruments scrape() {
-        Instruments to = new Instruments();
+        Instruments to = new Instruments(clock);
         series.report(to, System.nanoTime());
         sources.forEach(source -> source.update(to));
         ProcessMetrics.report(to, pauses);
@@ -228,7 +247,7 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
         closing.forEach(Runnable::run);
         accessLog.close();
         if (export != null) {
-            export.close();
+            export.close(clock);
         }
     }
 

@@ -1,17 +1,21 @@
 package io.weir.node.telemetry;
 
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 
 /** Converts {@link System#nanoTime} values afterwards, so that requests need not read a second clock. */
 final class WallClock {
     private static final long TOLERANCE_NANOS = 1_000_000;
-    private static volatile long offset;
+    private final InstantSource clock;
+    private volatile long offset;
 
-    private WallClock() {}
+    WallClock(InstantSource clock) {
+        this.clock = clock;
+    }
 
     /** What to add for nanoseconds of Unix time. It stays the same until the clock is set, so that a request keeps its time. */
-    static long offsetNanos() {
+    long offsetNanos() {
         while (true) {
             long before = System.nanoTime();
             long now = nowNanos();
@@ -25,7 +29,7 @@ final class WallClock {
         }
     }
 
-    static long nowNanos() {
-        return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+    long nowNanos() {
+        return ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant());
     }
 }

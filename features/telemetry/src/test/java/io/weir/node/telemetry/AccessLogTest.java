@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.LineWriter.LineSink;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,7 +68,7 @@ class AccessLogTest {
     @Test
     void aSlowDiskStopsNobodyAndEveryLineIsWrittenOrCounted() {
         SlowSink sink = new SlowSink();
-        AccessLog log = AccessLog.to(sink, SampleNode.OFF);
+        AccessLog log = AccessLog.to(sink, SampleNode.OFF, InstantSource.system(), new PeriodicWork());
         AccessLog.ForLoop loop = Objects.requireNonNull(log.forLoop());
         int lines = 20_000;
         for (int i = 0; i < lines; i++) {
@@ -83,7 +85,9 @@ class AccessLogTest {
         Path blocked = folder.resolve("logs");
         Files.writeString(blocked, "a file where the folder should be");
         AccessLog log = AccessLog.start(
-                new NodeSettings.AccessLog(new NodeSettings.Target.File(blocked.resolve("access.log")), 1 << 20, 1));
+                new NodeSettings.AccessLog(new NodeSettings.Target.File(blocked.resolve("access.log")), 1 << 20, 1),
+                InstantSource.system(),
+                new PeriodicWork());
         AccessLog.ForLoop loop = Objects.requireNonNull(log.forLoop());
         loop.log(new SampleExchange());
         Await.until(() -> "not counted", () -> log.dropped() == 1);
@@ -97,7 +101,9 @@ class AccessLogTest {
 
     @Test
     void nothingRunsWhenItIsOff() {
-        assertThat(AccessLog.start(SampleNode.OFF).forLoop()).isNull();
+        assertThat(AccessLog.start(SampleNode.OFF, InstantSource.system(), new PeriodicWork())
+                        .forLoop())
+                .isNull();
     }
 
     private static long size(Path path) {

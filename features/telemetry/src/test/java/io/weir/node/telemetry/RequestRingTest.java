@@ -11,6 +11,7 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Set;
@@ -19,7 +20,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class RequestRingTest {
-    private final RequestRing ring = new RequestRing();
+    private final RequestRing ring = new RequestRing(new WallClock(InstantSource.system()));
 
     private static void write(RequestRing.Writer loop, int from, int to) {
         SampleExchange exchange = new SampleExchange();

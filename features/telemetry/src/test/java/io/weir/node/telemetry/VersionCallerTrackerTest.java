@@ -9,6 +9,7 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.Method;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,10 @@ class VersionCallerTrackerTest {
     private LoopRecorder loop(int index) {
         return new LoopRecorder(
                 index,
-                new RequestRecorder(new RequestRing().forLoop(), null, OtlpSettings.OFF.sampling()),
+                new RequestRecorder(
+                        new RequestRing(new WallClock(InstantSource.system())).forLoop(),
+                        null,
+                        OtlpSettings.OFF.sampling()),
                 series,
                 tracker,
                 null,

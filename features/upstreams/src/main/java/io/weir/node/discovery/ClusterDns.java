@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -78,12 +77,17 @@ public final class ClusterDns implements HostResolver {
     private static final class Followed {
         final AtomicBoolean running = new AtomicBoolean();
         final CompletableFuture<Void> first = new CompletableFuture<>();
-        volatile long dueNanos = System.nanoTime();
-        volatile long wantedNanos = System.nanoTime();
+        volatile long dueNanos;
+        volatile long wantedNanos;
         volatile @Nullable LastLookup last;
 
         /** Since when every look-up has found that the name has no address, while no other node has published any. */
         volatile OptionalLong emptySinceNanos = OptionalLong.empty();
+
+        Followed(long nowNanos) {
+            dueNanos = nowNanos;
+            wantedNanos = nowNanos;
+        }
     }
 
     /** @param publisher the uid of a member, or {@link #NOBODY} */
@@ -149,7 +153,7 @@ public final class ClusterDns implements HostResolver {
     public static ClusterDns start(ActorSystem<?> system, NodeSettings.Dns settings, Snapshots snapshots) {
         ClusterDns dns = new ClusterDns(system, settings, snapshots);
         snapshots.onActivate(snapshot -> {
-            long now = System.nanoTime();
+            long now = NodeScope.clock(system).nanos();
             dns.live.forEach(
                     name -> Optional.ofNullable(dns.followed.get(name)).ifPresent(state -> state.wantedNanos = now));
             dns.live = snapshot.document().dnsNames();
@@ -195,7 +199,7 @@ public final class ClusterDns implements HostResolver {
 
     private boolean tick() {
         live.forEach(this::follow);
-        long now = System.nanoTime();
+        long now = NodeScope.clock(system).nanos();
         List<String> unused = followed.entrySet().stream()
                 .filter(name -> now - name.getValue().wantedNanos > UNUSED_NANOS && !live.contains(name.getKey()))
                 .map(Map.Entry::getKey)
@@ -223,8 +227,8 @@ public final class ClusterDns implements HostResolver {
     }
 
     private Followed follow(String name) {
-        Followed state = followed.computeIfAbsent(name, any -> new Followed());
-        long now = System.nanoTime();
+        long now = NodeScope.clock(system).nanos();
+        Followed state = followed.computeIfAbsent(name, any -> new Followed(now));
         state.wantedNanos = now;
         if (now - state.dueNanos >= 0 && state.running.compareAndSet(false, true)) {
             lookups.execute(() -> {
@@ -268,8 +272,8 @@ public final class ClusterDns implements HostResolver {
         } else if (error.isEmpty() && failedBefore) {
             LOG.info("the endpoint name {} can be resolved again", name);
         }
-        state.last = new LastLookup(Instant.now(), error);
-        state.dueNanos = System.nanoTime()
+        state.last = new LastLookup(NodeScope.clock(system).instant(), error);
+        state.dueNanos = NodeScope.clock(system).nanos()
                 + Math.max(
                         settings.minTtl().toNanos(), Math.min(settings.maxTtl().toNanos(), ttlNanos));
         publish(name, state, found, empty);
@@ -291,7 +295,7 @@ public final class ClusterDns implements HostResolver {
                         .anyMatch(member -> member.uniqueAddress().longUid() == before.publisher);
         Published next = before.after(self, isLive, found);
         boolean gone = empty && (!isLive || next.publisher == Published.NOBODY);
-        long now = System.nanoTime();
+        long now = NodeScope.clock(system).nanos();
         long since = state.emptySinceNanos.orElse(now);
         state.emptySinceNanos = gone ? OptionalLong.of(since) : OptionalLong.empty();
         // Another service may get the addresses of a name that no longer has them.

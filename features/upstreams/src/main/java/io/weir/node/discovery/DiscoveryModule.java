@@ -4,7 +4,6 @@ import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.state.HostResolver;
-import java.time.InstantSource;
 
 /** Finds endpoints by DNS, by their registrations, and among pods. */
 public final class DiscoveryModule implements NodeModule {
@@ -14,8 +13,7 @@ public final class DiscoveryModule implements NodeModule {
                 ClusterDns.class,
                 ClusterDns.start(node.system(), node.settings().dns(), node.snapshots()));
         dns.registerMetrics(node.metrics());
-        ClusterRegistrations registrations =
-                new ClusterRegistrations(node.system(), node.snapshots(), InstantSource.system());
+        ClusterRegistrations registrations = new ClusterRegistrations(node.system(), node.snapshots(), node.clock());
         node.provide(RegistrationService.class, registrations);
         node.provide(HostResolver.class, registrations.beside(dns, node.get(Pods.class)::of));
         node.beforeFirstRevision(registrations::whenCaughtUp);
@@ -23,6 +21,6 @@ public final class DiscoveryModule implements NodeModule {
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new RegistrationResource(admin.get(RegistrationService.class), InstantSource.system()));
+        admin.add(new RegistrationResource(admin.get(RegistrationService.class), admin.clock()));
     }
 }

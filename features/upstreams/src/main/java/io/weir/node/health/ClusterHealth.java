@@ -1,5 +1,6 @@
 package io.weir.node.health;
 
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.health.decide.DrainMode;
@@ -54,7 +55,7 @@ public final class ClusterHealth implements HealthService {
             EndpointObservations observations,
             Consumer<EndpointStatus> returning,
             HostResolver resolver) {
-        HealthResults healthResults = new HealthResults();
+        HealthResults healthResults = new HealthResults(NodeScope.clock(system));
         HealthPorts ports = new HealthPorts(nodeName, probes, observations, returning);
         ActorRef<HealthCommand> monitor =
                 system.systemActorOf(monitor(ports, healthResults), "weir-health", Props.empty());

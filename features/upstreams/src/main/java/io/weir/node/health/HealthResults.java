@@ -11,6 +11,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,9 +37,15 @@ final class HealthResults {
 
     private record Judged(Snapshot snapshot, Map<String, HealthStatus> verdicts, HealthView view, String hash) {}
 
+    private final InstantSource clock;
+
+    HealthResults(InstantSource clock) {
+        this.clock = clock;
+    }
+
     void verdicts(Snapshot snapshot, Map<String, HealthStatus> verdicts, HealthView view) {
         judged = new Judged(snapshot, Map.copyOf(verdicts), view, HealthView.hash(verdicts));
-        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         downSince = verdicts.entrySet().stream()
                 .filter(entry -> !entry.getValue().usable())
                 .map(Map.Entry::getKey)

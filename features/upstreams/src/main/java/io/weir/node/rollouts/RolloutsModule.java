@@ -7,7 +7,6 @@ import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.state.UpstreamPlan;
-import java.time.InstantSource;
 
 /** Moves routes to other upstreams in steps. */
 public final class RolloutsModule implements NodeModule {
@@ -27,7 +26,7 @@ public final class RolloutsModule implements NodeModule {
                         node.calls(),
                         node.get(ConfigControl.class),
                         node.get(RolloutCounters.class),
-                        InstantSource.system(),
+                        node.clock(),
                         ClusterRollouts.INTERVAL));
     }
 

@@ -295,7 +295,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     }
 
     private void saveOwn() {
-        file.save(cache, System.nanoTime(), System.currentTimeMillis());
+        file.save(cache, System.nanoTime(), calls.clock().millis());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.weir.node.state.CookieSigner;
 import io.weir.node.support.OnDemandTask;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ public final class CookieKeys {
     }
 
     private static CookieSigner follow(NodeScope scope) {
-        CookieKey own = fresh();
+        CookieKey own = fresh(scope.clock().instant());
         HmacCookieSigner signer = new HmacCookieSigner(List.of(own));
         Map<String, String> known = new ConcurrentHashMap<>();
         SharedEntries entries = SharedEntries.startLasting(scope.system(), SET, texts -> {
@@ -55,17 +56,13 @@ public final class CookieKeys {
         return signer;
     }
 
-    private static CookieKey fresh() {
+    private static CookieKey fresh(Instant now) {
         SecureRandom random = new SecureRandom();
         byte[] secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);
         byte[] id = new byte[6];
         random.nextBytes(id);
         Base64.Encoder encoder = Base64.getUrlEncoder().withoutPadding();
-        return new CookieKey(encoder.encodeToString(id), nowSeconds(), encoder.encodeToString(secret));
-    }
-
-    private static long nowSeconds() {
-        return System.currentTimeMillis() / 1000;
+        return new CookieKey(encoder.encodeToString(id), now.getEpochSecond(), encoder.encodeToString(secret));
     }
 }

@@ -204,7 +204,7 @@ final class SessionCopies {
     @Nullable
     Copy own(SessionKey key) {
         Copy cached = cache.peek(key, System.nanoTime());
-        return cached != null ? cached : file.find(key, System.currentTimeMillis());
+        return cached != null ? cached : file.find(key, calls.clock().millis());
     }
 
     /**

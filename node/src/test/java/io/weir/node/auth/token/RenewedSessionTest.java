@@ -26,6 +26,7 @@ import io.weir.policy.api.Caches;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,7 +95,7 @@ final class RenewedSessionTest {
                         .with(Caches.class, new CacheStores()));
         return AuthenticateFilter.of(
                 Policy.Authenticate.of("in", Requirement.anyOf(OIDC)),
-                new ConsumerIndex(List.of(), Revocations.NONE),
+                new ConsumerIndex(List.of(), Revocations.NONE, InstantSource.system()),
                 AuthFakes.ports(ports),
                 new AuthenticationState(AuthFakes.ports(ports)));
     }

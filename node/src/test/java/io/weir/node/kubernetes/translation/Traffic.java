@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +56,8 @@ final class Traffic implements AutoCloseable {
         Secrets secrets =
                 reference -> Objects.requireNonNull(translation.secrets().get(reference.name()));
         gateway = TestGateway.start(
-                new TlsResources(TlsEngine::best, cluster.certificates, TicketKeys.NODE_LOCAL, secrets),
+                new TlsResources(
+                        TlsEngine::best, cluster.certificates, TicketKeys.NODE_LOCAL, secrets, InstantSource.system()),
                 AuthFakes.asking(Traffic::authorize, secrets, Revocations.NONE, Runnable::run),
                 part);
     }

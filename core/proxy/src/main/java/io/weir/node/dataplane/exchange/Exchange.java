@@ -593,7 +593,7 @@ public final class Exchange {
         }
         CredentialLifetime lifetime = identity.lifetime();
         long end = lifetime.endMillis();
-        return end != Long.MAX_VALUE && System.currentTimeMillis() >= end
+        return end != Long.MAX_VALUE && loop.clock().millis() >= end
                 || isCheckOutdated(lifetime) && traffic.isRevoked(lifetime);
     }
 

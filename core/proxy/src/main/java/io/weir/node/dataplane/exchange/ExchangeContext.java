@@ -29,6 +29,7 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -250,6 +251,11 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public RouteMatch match() {
         return exchange.match;
+    }
+
+    @Override
+    public InstantSource clock() {
+        return exchange.loop.clock();
     }
 
     @Override

@@ -331,7 +331,7 @@ public final class LoopExchanges {
             nextMillis = outdated ? 0 : Math.min(nextMillis, credentialLifetime.endMillis());
             if (!looks) {
                 looks = true;
-                nextMillis = Math.min(nextMillis, System.currentTimeMillis() + LOOK_ANYWAY_MILLIS);
+                nextMillis = Math.min(nextMillis, traffic.loop().clock().millis() + LOOK_ANYWAY_MILLIS);
                 lookLater();
             }
         }
@@ -367,7 +367,7 @@ public final class LoopExchanges {
                 nextMillis = Long.MAX_VALUE;
                 return;
             }
-            long now = System.currentTimeMillis();
+            long now = traffic.loop().clock().millis();
             CredentialLifetime credentialLifetime = some.credentialLifetime;
             long known = credentialLifetime == null ? version : credentialLifetime.version();
             long live = traffic.loop().snapshots().current().revision();

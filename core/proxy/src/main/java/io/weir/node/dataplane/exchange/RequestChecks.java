@@ -67,7 +67,8 @@ final class RequestChecks {
 
     /** The problem for an unmatched request. The response lists the allowed methods, if any. */
     static Problem noRoute(RouteMatch match, Exchange exchange) {
-        exchange.record.formerRoute = exchange.loop.snapshots().formerRoutes.match(exchange.request);
+        exchange.record.formerRoute =
+                exchange.loop.snapshots().formerRoutes.match(exchange.request, exchange.loop.clock());
         int allowed = match.allowedMethods();
         if (allowed == 0) {
             return DataPlaneProblems.NO_ROUTE;

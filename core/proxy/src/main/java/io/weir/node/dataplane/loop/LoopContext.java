@@ -18,6 +18,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,7 +39,6 @@ public final class LoopContext {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-    private static final PeriodicWork TICKS = PeriodicWork.of("event-loop-timeouts");
 
     private final int index;
     private final NodeClock clock;
@@ -50,7 +51,7 @@ public final class LoopContext {
     private final LoopCounters counters;
     private final EndpointChannels channels = new EndpointChannels();
     private final HeadBuffer headBytes = new HeadBuffer();
-    private final DateLine dateLine = new DateLine();
+    private final DateLine dateLine;
     private LoadShedder shedder = new LoadShedder(0, 0, System.nanoTime());
 
     private final LogThrottle overloadWarnings = new LogThrottle();
@@ -58,6 +59,7 @@ public final class LoopContext {
     private long cpuAtTick;
     private volatile long dueAt = System.nanoTime();
     private final Runnable tick = this::tick;
+    private PeriodicWork.@Nullable Timer ticks;
 
     /** The next tick, if it is further away than usual. */
     private @Nullable Future<?> sleep;
@@ -74,6 +76,7 @@ public final class LoopContext {
             NodeClock clock) {
         this.clock = clock;
         this.index = index;
+        this.dateLine = new DateLine(clock);
         this.events = events;
         this.sockets = sockets;
         this.snapshots = snapshots;
@@ -88,14 +91,15 @@ public final class LoopContext {
      *
      * @param maxLag see {@link LoadShedder}
      */
-    public void start(Duration maxLag) {
+    public void start(Duration maxLag, PeriodicWork timers) {
         shedder = new LoadShedder(maxLag.toNanos(), WARM_UP.toNanos(), System.nanoTime());
-        PeriodicWork.register("event-loop-timeouts", MAX_SLEEP);
+        ticks = timers.of("event-loop-timeouts");
+        timers.register("event-loop-timeouts", MAX_SLEEP);
         events.execute(tick);
     }
 
     private void tick() {
-        TICKS.countRun();
+        Objects.requireNonNull(ticks).countRun();
         sleep = null;
         long now = System.nanoTime();
         timer.postpone(Math.max(0, now - dueAt - LATE_NANOS));
@@ -243,12 +247,17 @@ public final class LoopContext {
 
     /** The {@code Date} response header (RFC 9110 §6.6.1), formatted once per second. One per loop. */
     public static final class DateLine {
+        private final InstantSource clock;
         private long second = -1;
         private byte[] line = new byte[0];
 
+        DateLine(InstantSource clock) {
+            this.clock = clock;
+        }
+
         /** The complete line with CRLF. Must not be modified. */
         public byte[] line() {
-            long now = System.currentTimeMillis() / 1000;
+            long now = clock.millis() / 1000;
             if (now != second) {
                 second = now;
                 line = ("Date: " + HttpDate.format(now) + "\r\n").getBytes(StandardCharsets.US_ASCII);

@@ -18,6 +18,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,13 +34,20 @@ import javax.security.auth.x500.X500Principal;
  */
 final class ClientTrust extends RejectAllTrustManager {
     private final X509ExtendedTrustManager chains;
+    private final InstantSource clock;
     private final RevokedCertificates revoked;
     private final byte[] digest;
 
     /** Whether handshakes succeed with any certificate, which is then checked by {@link #ignores}. */
     private final boolean lenient;
 
-    private ClientTrust(X509ExtendedTrustManager chains, RevokedCertificates revoked, byte[] digest, boolean lenient) {
+    private ClientTrust(
+            X509ExtendedTrustManager chains,
+            RevokedCertificates revoked,
+            byte[] digest,
+            boolean lenient,
+            InstantSource clock) {
+        this.clock = clock;
         this.lenient = lenient;
         this.chains = chains;
         this.revoked = revoked;
@@ -51,7 +59,7 @@ final class ClientTrust extends RejectAllTrustManager {
      *
      * @throws IOException naming the file, and what is wrong with it
      */
-    static ClientTrust read(ListenerTls.Client terms, Secrets secrets) throws IOException {
+    static ClientTrust read(ListenerTls.Client terms, Secrets secrets, InstantSource clock) throws IOException {
         byte[] anchorText = secrets.read(terms.trust());
         byte[] crlText = terms.crl().isPresent() ? secrets.read(terms.crl().get()) : new byte[0];
         List<X509Certificate> anchors = named(terms.trust(), () -> parseAnchors(anchorText));
@@ -62,7 +70,8 @@ final class ClientTrust extends RejectAllTrustManager {
                 chains(anchors),
                 revoked,
                 digest(anchorText, crlText),
-                terms.mode() == ListenerTls.Mode.OPTIONAL_UNVERIFIED);
+                terms.mode() == ListenerTls.Mode.OPTIONAL_UNVERIFIED,
+                clock);
     }
 
     private interface Step<T> {
@@ -119,7 +128,8 @@ final class ClientTrust extends RejectAllTrustManager {
     }
 
     /** Revalidates the chain of a resumed session. */
-    boolean stillAccepts(List<X509Certificate> chain, Instant now) {
+    boolean stillAccepts(List<X509Certificate> chain) {
+        Instant now = clock.instant();
         try {
             requireInDate(chain.get(0), now);
             revoked.check(chain, now);
@@ -141,13 +151,13 @@ final class ClientTrust extends RejectAllTrustManager {
             return;
         }
         chains.checkClientTrusted(chain, type, engine);
-        revoked.check(Arrays.asList(chain), Instant.now());
+        revoked.check(Arrays.asList(chain), clock.instant());
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
         chains.checkClientTrusted(chain, type);
-        revoked.check(Arrays.asList(chain), Instant.now());
+        revoked.check(Arrays.asList(chain), clock.instant());
     }
 
     @Override

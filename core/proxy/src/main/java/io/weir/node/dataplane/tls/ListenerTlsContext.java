@@ -141,7 +141,7 @@ public final class ListenerTlsContext {
 
     private @Nullable ClientTrust readTrust() throws IOException {
         ListenerTls.Client client = settings.client().orElse(null);
-        return client == null ? null : ClientTrust.read(client, ports.secrets());
+        return client == null ? null : ClientTrust.read(client, ports.secrets(), ports.clock());
     }
 
     String listener() {

@@ -18,7 +18,6 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -123,9 +122,8 @@ public final class TlsConnection {
             tls = new ClientTls(
                     engine.getSession().getProtocol(), engine.getSession().getCipherSuite(), serverName, List.of());
         }
-        boolean accepted = tls.clientChain().isEmpty()
-                || !resumed
-                || trust != null && trust.stillAccepts(tls.clientChain(), Instant.now());
+        boolean accepted =
+                tls.clientChain().isEmpty() || !resumed || trust != null && trust.stillAccepts(tls.clientChain());
         if (!accepted) {
             end(TlsHandshakeOutcome.CLIENT_CERTIFICATE);
             return false;

@@ -4,6 +4,7 @@ import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TicketKeys;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class TlsResources {
 
     private final Supplier<TlsEngine> engine;
+    private final InstantSource clock;
     private final Certificates certificates;
     private final TicketKeys tickets;
     private final Secrets secrets;
@@ -25,7 +27,13 @@ public final class TlsResources {
      * @param engine asked only if the configuration uses TLS, because it may load a native library
      * @param secrets reads trust stores and CRLs
      */
-    public TlsResources(Supplier<TlsEngine> engine, Certificates certificates, TicketKeys tickets, Secrets secrets) {
+    public TlsResources(
+            Supplier<TlsEngine> engine,
+            Certificates certificates,
+            TicketKeys tickets,
+            Secrets secrets,
+            InstantSource clock) {
+        this.clock = clock;
         this.engine = engine;
         this.certificates = certificates;
         this.tickets = tickets;
@@ -42,6 +50,10 @@ public final class TlsResources {
 
     public Secrets secrets() {
         return secrets;
+    }
+
+    InstantSource clock() {
+        return clock;
     }
 
     TicketKeys tickets() {

@@ -30,7 +30,7 @@ final class CheckRequest {
     private CheckRequest() {}
 
     static byte[] of(CoreContext exchange, Map<String, String> context, byte @Nullable [] body) {
-        Instant now = Instant.now();
+        Instant now = exchange.clock().instant();
         Message.Builder time =
                 new Message.Builder().add(1, now.getEpochSecond()).add(2, now.getNano());
         Message.Builder request = new Message.Builder().add(1, time).add(2, http(exchange, body));

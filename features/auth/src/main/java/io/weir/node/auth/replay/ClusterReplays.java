@@ -14,6 +14,8 @@ import org.apache.pekko.actor.typed.Props;
 /** {@link ReplayDetector} over the cluster. */
 public final class ClusterReplays implements ReplayDetector {
     private static final int MAX_PENDING = 10_000;
+
+    /** For a silent member that is not known to be gone. */
     private static final Duration MAX_WAIT = Duration.ofMillis(300);
 
     private final ActorRef<ReplayCommand> agent;
@@ -27,14 +29,9 @@ public final class ClusterReplays implements ReplayDetector {
     }
 
     public static ClusterReplays start(ActorSystem<?> system) {
-        return start(system, MAX_WAIT);
-    }
-
-    /** @param longestWait timeout for a silent member that is not known to be gone */
-    public static ClusterReplays start(ActorSystem<?> system, Duration longestWait) {
         AtomicInteger remembered = new AtomicInteger();
         ActorRef<ReplayCommand> replayAgent =
-                system.systemActorOf(ReplayAgent.create(longestWait, remembered), "weir-replay-desk", Props.empty());
+                system.systemActorOf(ReplayAgent.create(MAX_WAIT, remembered), "weir-replay-desk", Props.empty());
         return new ClusterReplays(replayAgent, remembered);
     }
 

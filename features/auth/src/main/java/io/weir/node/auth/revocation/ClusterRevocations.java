@@ -9,6 +9,7 @@ import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.ReplicationResult;
 import java.time.Instant;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class ClusterRevocations implements RevocationService {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
 
     private final RevocationIndex index;
+    private final NodeClock clock;
     private final StalenessGuard operators = new StalenessGuard();
     private final SharedEntries entries;
 
@@ -33,6 +35,7 @@ public final class ClusterRevocations implements RevocationService {
     private record Lasting(RevocationIndex index, SharedEntries entries) {}
 
     private ClusterRevocations(ActorSystem<?> system) {
+        clock = NodeScope.clock(system);
         Lasting lasting = NodeScope.of(system).keep(Lasting.class, () -> follow(system));
         index = lasting.index();
         entries = lasting.entries();
@@ -88,7 +91,7 @@ public final class ClusterRevocations implements RevocationService {
     @Override
     public CompletionStage<ReplicationResult> revoke(Kind kind, String value, Optional<Instant> expires, String by) {
         String id = idOf(kind, value);
-        return entries.put(id, RevocationCodec.of(new Revocation(id, kind, value, Instant.now(), expires, by)));
+        return entries.put(id, RevocationCodec.of(new Revocation(id, kind, value, clock.instant(), expires, by)));
     }
 
     @Override

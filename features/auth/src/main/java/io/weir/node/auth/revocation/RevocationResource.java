@@ -13,6 +13,7 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.JsonBody;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService.Revocation;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.consumers.UniqueValue;
 import io.weir.node.support.ReplicationResult;
@@ -103,7 +104,7 @@ public final class RevocationResource implements AdminExtension {
     CompletionStage<HttpResponse> revoke(AdminRequest call) {
         call.allowQuery();
         return JsonBody.read(call, system, "kind", "value", "expires").thenCompose(body -> {
-            Instant now = Instant.now();
+            Instant now = NodeScope.clock(system).instant();
             Kind kind = kind(body.text("kind", MAX_VALUE_LENGTH, KINDS));
             String value = value(kind, body);
             Optional<Instant> expires = body.future("expires", now).or(() -> defaultExpiry(kind, now));
@@ -145,7 +146,7 @@ public final class RevocationResource implements AdminExtension {
                             id,
                             spread.applied(),
                             spread.missing(),
-                            Instant.now().toString(),
+                            NodeScope.clock(system).instant().toString(),
                             target.kind == Kind.TOKEN || target.kind == Kind.SESSION ? null : matches,
                             unknown.stream().toList()));
         });
@@ -161,7 +162,10 @@ public final class RevocationResource implements AdminExtension {
                 };
         return target.kind == Kind.CONSUMER
                 // The revocation is in force, so a failure to read usage must not fail the request.
-                ? names.of(ClusterUsage.Dimension.CONSUMER, target.value, Instant.now())
+                ? names.of(
+                                ClusterUsage.Dimension.CONSUMER,
+                                target.value,
+                                NodeScope.clock(system).instant())
                         .exceptionally(failure -> Optional.of("The consumer is not configured"))
                 : CompletableFuture.completedFuture(sentence.filter(text -> matches.isEmpty()));
     }
@@ -215,7 +219,7 @@ public final class RevocationResource implements AdminExtension {
                                 id,
                                 spread.applied(),
                                 spread.missing(),
-                                Instant.now().toString())));
+                                NodeScope.clock(system).instant().toString())));
     }
 
     private static int status(String id, String what, ReplicationResult spread) {

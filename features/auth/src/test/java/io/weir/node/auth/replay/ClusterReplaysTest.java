@@ -7,7 +7,6 @@ import io.weir.node.auth.ReplayDetector.Seen;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 final class ClusterReplaysTest {
     private static final int MARKS = 60;
-    /** A machine that is short of time must not look like a member that says nothing. */
-    private static final Duration PATIENT = Duration.ofSeconds(5);
 
     @Test
     void whatCameToOneNodeIsKnownToAllAlsoWhenItIsGone(@TempDir Path directory) {
@@ -82,7 +79,7 @@ final class ClusterReplaysTest {
     @Test
     void aNodeThatHasNoMajorityLetsNothingThrough(@TempDir Path directory) {
         List<ClusterReplays> nodes = new ArrayList<>();
-        try (InProcessCluster cluster = InProcessCluster.of(2, directory, impatient(nodes))) {
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory, start(nodes))) {
             awaitVotes(nodes);
             assertThat(cluster.silence(1)).isNotNull();
             assertThat(show(nodes.get(0), mark(1))).isEqualTo(Seen.UNKNOWN);
@@ -124,11 +121,7 @@ final class ClusterReplaysTest {
     }
 
     private static Consumer<ActorSystem<Void>> start(List<ClusterReplays> nodes) {
-        return system -> nodes.add(ClusterReplays.start(system, PATIENT));
-    }
-
-    private static Consumer<ActorSystem<Void>> impatient(List<ClusterReplays> nodes) {
-        return system -> nodes.add(ClusterReplays.start(system, Duration.ofMillis(500)));
+        return system -> nodes.add(ClusterReplays.start(system));
     }
 
     /** Until all know each other: before that some are not asked. */

@@ -6,6 +6,7 @@ import io.weir.node.certificates.decide.OrderState.OrderFingerprint;
 import io.weir.node.secrets.Vault;
 import io.weir.node.secrets.Vault.RecordId;
 import io.weir.node.state.Secrets;
+import io.weir.node.support.NodeClock;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -36,9 +37,11 @@ final class AcmeAccounts {
     private static final Logger LOG = LoggerFactory.getLogger(AcmeAccounts.class);
 
     private final Vault vault;
+    private final NodeClock clock;
     private final Secrets secrets;
 
-    AcmeAccounts(Vault vault, Secrets secrets) {
+    AcmeAccounts(Vault vault, Secrets secrets, NodeClock clock) {
+        this.clock = clock;
         this.vault = vault;
         this.secrets = secrets;
     }
@@ -49,7 +52,7 @@ final class AcmeAccounts {
 
     /** Logs in with the stored account, creating one if needed. */
     Login login(Session session, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
-        Optional<byte[]> kept = OrderAttempt.await(vault.fetch(id(terms)));
+        Optional<byte[]> kept = OrderAttempt.await(clock, vault.fetch(id(terms)));
         if (kept.isEmpty() && vault.isUnreadable(id(terms))) {
             throw new OrderFailure("its account cannot be decrypted with the cluster secret of this node");
         }
@@ -77,7 +80,7 @@ final class AcmeAccounts {
         String agreed =
                 session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)");
         Login login = builder.createLogin(session);
-        OrderAttempt.await(vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
+        OrderAttempt.await(clock, vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
         LOG.info("ACME account {} was created; terms of service: {}", login.getAccountLocation(), agreed);
         return login;
     }

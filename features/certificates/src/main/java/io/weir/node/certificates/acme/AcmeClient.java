@@ -8,6 +8,7 @@ import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.certificates.AcmeChallenges;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
+import io.weir.node.support.NodeClock;
 import io.weir.node.x509.decide.CertificateHosts;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -60,12 +61,20 @@ final class AcmeClient {
     private static final Duration MAX_RETRY_AFTER = Duration.ofSeconds(30);
 
     private final AcmeAccounts accounts;
+    private final NodeClock clock;
     private final AcmeChallenges challenges;
     private final Secrets secrets;
     private final HttpCalls calls;
     private final Timeouts bounds;
 
-    AcmeClient(AcmeAccounts accounts, AcmeChallenges challenges, Secrets secrets, HttpCalls calls, Timeouts bounds) {
+    AcmeClient(
+            AcmeAccounts accounts,
+            AcmeChallenges challenges,
+            Secrets secrets,
+            HttpCalls calls,
+            Timeouts bounds,
+            NodeClock clock) {
+        this.clock = clock;
         this.calls = calls;
         this.accounts = accounts;
         this.challenges = challenges;
@@ -252,7 +261,7 @@ final class AcmeClient {
         if (authorization.getStatus() == Status.VALID) {
             return;
         }
-        try (PublishedChallenge proof = PublishedChallenge.open(terms.challenge(), authorization, challenges)) {
+        try (PublishedChallenge proof = PublishedChallenge.open(terms.challenge(), authorization, challenges, clock)) {
             Challenge challenge = proof.challenge();
             challenge.trigger();
             Status end = pollUntil(authorization, JUDGED, bound);
@@ -330,14 +339,17 @@ final class AcmeClient {
     private record PublishedChallenge(Challenge challenge, Runnable closing) implements AutoCloseable {
         /** @throws OrderFailure when the server does not offer this kind */
         static PublishedChallenge open(
-                io.weir.config.model.Certificate.Challenge kind, Authorization authorization, AcmeChallenges challenges)
+                io.weir.config.model.Certificate.Challenge kind,
+                Authorization authorization,
+                AcmeChallenges challenges,
+                NodeClock clock)
                 throws OrderFailure, InterruptedException {
             return switch (kind) {
                 case HTTP_01 -> {
                     Http01Challenge http = authorization
                             .findChallenge(Http01Challenge.class)
                             .orElseThrow(() -> notOffered(kind, authorization));
-                    OrderAttempt.await(challenges.openHttp(http.getToken(), http.getAuthorization()));
+                    OrderAttempt.await(clock, challenges.openHttp(http.getToken(), http.getAuthorization()));
                     yield new PublishedChallenge(http, () -> challenges.closeHttp(http.getToken()));
                 }
                 case DNS_01, DNS_PERSIST_01 ->
@@ -350,7 +362,7 @@ final class AcmeClient {
                     TlsAlpn01Challenge tls = authorization
                             .findChallenge(TlsAlpn01Challenge.class)
                             .orElseThrow(() -> notOffered(kind, authorization));
-                    yield overTls(tls, authorization.getIdentifier(), challenges);
+                    yield overTls(tls, authorization.getIdentifier(), challenges, clock);
                 }
             };
         }
@@ -361,14 +373,19 @@ final class AcmeClient {
                     + authorization.getIdentifier().getValue());
         }
 
-        private static PublishedChallenge overTls(TlsAlpn01Challenge tls, Identifier host, AcmeChallenges challenges)
+        private static PublishedChallenge overTls(
+                TlsAlpn01Challenge tls, Identifier host, AcmeChallenges challenges, NodeClock clock)
                 throws OrderFailure, InterruptedException {
             try {
                 KeyPair keys = AcmeKeys.of(AcmeKey.RSA); // acme4j signs this certificate with nothing else
                 X509Certificate certificate = tls.createCertificate(keys, host);
                 String name = host.getValue().toLowerCase(Locale.ROOT);
-                OrderAttempt.await(challenges.openTls(
-                        name, AcmeKeys.pem("CERTIFICATE", certificate.getEncoded()), AcmeKeys.pem(keys.getPrivate())));
+                OrderAttempt.await(
+                        clock,
+                        challenges.openTls(
+                                name,
+                                AcmeKeys.pem("CERTIFICATE", certificate.getEncoded()),
+                                AcmeKeys.pem(keys.getPrivate())));
                 return new PublishedChallenge(tls, () -> challenges.closeTls(name));
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a generated certificate cannot be encoded", e);

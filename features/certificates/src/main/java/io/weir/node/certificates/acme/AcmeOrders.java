@@ -17,8 +17,8 @@ import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
+import io.weir.node.support.NodeClock;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,19 +32,20 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 public final class AcmeOrders implements CertificateOrders {
     private final OrderAttempt run;
     private final OrderHistory history;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final AtomicLong issued = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
 
     private AcmeOrders(Ports ports) {
         AcmeClient client = new AcmeClient(
-                new AcmeAccounts(ports.vault, ports.secrets),
+                new AcmeAccounts(ports.vault, ports.secrets, ports.clock),
                 ports.challenges,
                 ports.secrets,
                 ports.calls,
-                AcmeClient.Timeouts.DEFAULT);
+                AcmeClient.Timeouts.DEFAULT,
+                ports.clock);
         clock = ports.clock;
-        history = new OrderHistory(ports.vault);
+        history = new OrderHistory(ports.vault, ports.clock);
         run = new OrderAttempt(client, history, ports.kept, clock, () -> ThreadLocalRandom.current()
                 .nextDouble());
     }
@@ -64,7 +65,7 @@ public final class AcmeOrders implements CertificateOrders {
             Certificates certificates,
             Secrets secrets,
             HttpCalls calls,
-            InstantSource clock) {}
+            NodeClock clock) {}
 
     /**
      * @param live the live configuration

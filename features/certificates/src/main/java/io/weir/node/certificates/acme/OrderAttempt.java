@@ -10,17 +10,16 @@ import io.weir.node.certificates.decide.OrderState.OrderFingerprint;
 import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.NodeClock;
 import io.weir.node.x509.decide.CertificateHosts;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,7 @@ final class OrderAttempt {
     private final AcmeClient client;
     private final OrderHistory history;
     private final ClusterCertificateStore kept;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final DoubleSupplier jitter;
     /** When to request renewal information again, by certificate. */
     private final Map<String, Instant> nextChecks = new ConcurrentHashMap<>();
@@ -52,7 +51,7 @@ final class OrderAttempt {
             AcmeClient client,
             OrderHistory courses,
             ClusterCertificateStore kept,
-            InstantSource clock,
+            NodeClock clock,
             DoubleSupplier jitter) {
         this.client = client;
         this.history = courses;
@@ -128,7 +127,7 @@ final class OrderAttempt {
         String name = certificate.name();
         try {
             OrderState course = history.fetch(name);
-            await(kept.refresh(Origin.ACME, name));
+            await(clock, kept.refresh(Origin.ACME, name));
             if (kept.isUnreadable(Origin.ACME, name)) {
                 throw new OrderFailure("its stored data cannot be decrypted with the cluster secret of this node");
             }
@@ -184,7 +183,7 @@ final class OrderAttempt {
         try {
             AcmeClient.Issued issued =
                     client.order(terms, kept.get(Origin.ACME, name).map(CertificateMaterial::leaf));
-            await(kept.store(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
+            await(clock, kept.store(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
             ValidityPeriod validity =
                     ValidityPeriod.of(kept.get(Origin.ACME, name).orElseThrow().chain());
             history.put(name, begun.succeeded(OrderFingerprint.of(terms), clock.instant(), validity));
@@ -227,12 +226,14 @@ final class OrderAttempt {
      *
      * @throws OrderFailure if the other nodes do not confirm it
      */
-    static <T> T await(CompletionStage<T> stage) throws OrderFailure, InterruptedException {
+    static <T> T await(NodeClock clock, CompletionStage<T> stage) throws OrderFailure, InterruptedException {
         try {
-            return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw new OrderFailure("the other nodes do not reply");
+            return clock.orTimeout(stage.thenApply(result -> result), Duration.ofSeconds(TIMEOUT_SECONDS))
+                    .get();
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw new OrderFailure("the other nodes do not reply");
+            }
             if (e.getCause() instanceof NotReplicatedException) {
                 throw new OrderFailure("most of the other nodes do not reply");
             }

@@ -4,6 +4,7 @@ import io.weir.node.certificates.decide.OrderState;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Vault;
 import io.weir.node.secrets.Vault.RecordId;
+import io.weir.node.support.NodeClock;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -21,8 +22,10 @@ final class OrderHistory {
     private static final int VERSION = 1;
 
     private final Vault vault;
+    private final NodeClock clock;
 
-    OrderHistory(Vault vault) {
+    OrderHistory(Vault vault, NodeClock clock) {
+        this.clock = clock;
         this.vault = vault;
     }
 
@@ -37,14 +40,14 @@ final class OrderHistory {
 
     /** Reads from a majority. Without one, nothing is ordered or recorded. Blocks. */
     OrderState fetch(String certificate) throws OrderFailure, InterruptedException {
-        return OrderAttempt.await(vault.fetchAgreed(id(certificate)))
+        return OrderAttempt.await(clock, vault.fetchAgreed(id(certificate)))
                 .map(OrderHistory::parse)
                 .orElse(OrderState.NEW);
     }
 
     /** Blocks until a majority has stored the state. */
     void put(String certificate, OrderState course) throws OrderFailure, InterruptedException {
-        OrderAttempt.await(vault.put(id(certificate), bytes(course)));
+        OrderAttempt.await(clock, vault.put(id(certificate), bytes(course)));
     }
 
     CompletionStage<WriteQuorum> requestRenewal(String certificate) {

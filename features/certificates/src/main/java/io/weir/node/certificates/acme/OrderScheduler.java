@@ -4,9 +4,11 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.acme.OrderAttempt.Outcome;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.state.Certificates;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +57,8 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
     private String trying = "";
     private boolean busy;
     private int resting;
-    private long cleanedNanos = System.nanoTime();
+    private long cleanedNanos;
+    private final NodeClock clock;
     private final OnDemandTask timer;
 
     private OrderScheduler(ActorContext<OrderCommand> context, OrderPorts ports, Duration look) {
@@ -63,6 +66,8 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
         timer = Periodic.onDemand(context, "acme-orders", look, OrderCommand.Own.TICK);
         ports.onChange().accept(timer::wake);
         this.ports = ports;
+        clock = NodeScope.clock(context.getSystem());
+        cleanedNanos = clock.nanos();
         this.thread = Executors.newSingleThreadExecutor(Daemons.named("weir-acme"));
     }
 
@@ -96,8 +101,8 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
         if (ports.live().get().certificates().stream().anyMatch(one -> one.source() instanceof Acme)) {
             timer.wake();
         }
-        if (System.nanoTime() - cleanedNanos >= CLEANUP.toNanos()) {
-            cleanedNanos = System.nanoTime();
+        if (clock.nanos() - cleanedNanos >= CLEANUP.toNanos()) {
+            cleanedNanos = clock.nanos();
             Set<String> declared = ports.live().get().certificates().stream()
                     .map(Certificate::name)
                     .collect(Collectors.toSet());

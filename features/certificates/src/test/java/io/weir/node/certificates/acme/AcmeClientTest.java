@@ -64,11 +64,12 @@ final class AcmeClientTest {
     private OrderFailure order(Acme terms, Duration patience) throws InterruptedException {
         LocalSecrets secrets = new LocalSecrets(folder, Map.of("SHORT", "c2hvcnQ", "ODD", "%%%"));
         AcmeClient client = new AcmeClient(
-                new AcmeAccounts(new MemoryVault(), secrets),
+                new AcmeAccounts(new MemoryVault(), secrets, new TestClock()),
                 new NoChallenges(),
                 secrets,
                 new OutboundCalls(new TestClock()),
-                new AcmeClient.Timeouts(Duration.ofMillis(100), patience));
+                new AcmeClient.Timeouts(Duration.ofMillis(100), patience),
+                new TestClock());
         try {
             client.order(terms, Optional.empty());
             return fail("a certificate came out of nothing");

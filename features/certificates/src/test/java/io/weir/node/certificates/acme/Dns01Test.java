@@ -143,11 +143,12 @@ class Dns01Test {
 
     private Collection<List<?>> order(String hosts, String dns) throws Exception {
         AcmeClient client = new AcmeClient(
-                new AcmeAccounts(new MemoryVault(), secrets),
+                new AcmeAccounts(new MemoryVault(), secrets, new TestClock()),
                 new NoChallenges(),
                 secrets,
                 new OutboundCalls(new TestClock()),
-                AcmeClient.Timeouts.DEFAULT);
+                AcmeClient.Timeouts.DEFAULT,
+                new TestClock());
         byte[] chain = client.order(terms(hosts, dns), Optional.empty()).chain().getBytes(StandardCharsets.US_ASCII);
         return ((X509Certificate)
                         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(chain)))

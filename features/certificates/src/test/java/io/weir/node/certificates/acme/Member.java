@@ -15,6 +15,7 @@ import io.weir.node.secrets.Vault;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.TicketKeys;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.TestClock;
@@ -43,13 +44,20 @@ record Member(
         ClusterCertificateStore kept = new ClusterCertificateStore(vault, clock);
         ClusterChallenges challenges = ClusterChallenges.start(system, Secret.of(1), clock);
         LocalSecrets secrets = new LocalSecrets(folder, Map.of("MAC", Pebble.MAC + "\n"));
-        NodeCertificates certificates = NodeCertificates.start(secrets, kept, challenges, clock);
+        NodeCertificates certificates =
+                NodeCertificates.start(secrets, kept, challenges, new TestClock(clock), new PeriodicWork());
         AtomicReference<GatewayConfig> live = new AtomicReference<>(GatewayConfig.EMPTY);
         List<Runnable> listeners = new CopyOnWriteArrayList<>();
         AcmeOrders orders = AcmeOrders.start(
                 system,
                 new AcmeOrders.Ports(
-                        vault, kept, challenges, certificates, secrets, new OutboundCalls(new TestClock()), clock),
+                        vault,
+                        kept,
+                        challenges,
+                        certificates,
+                        secrets,
+                        new OutboundCalls(new TestClock()),
+                        new TestClock(clock)),
                 live::get,
                 listener -> {
                     listeners.add(listener);
@@ -77,7 +85,7 @@ record Member(
     }
 
     TlsResources tls() {
-        return new TlsResources(TlsEngine::best, certificates, TicketKeys.NODE_LOCAL, secrets);
+        return new TlsResources(TlsEngine::best, certificates, TicketKeys.NODE_LOCAL, secrets, InstantSource.system());
     }
 
     CertificateMaterial awaitCertificate(String name) {

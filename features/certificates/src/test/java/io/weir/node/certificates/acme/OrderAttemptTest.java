@@ -37,10 +37,10 @@ final class OrderAttemptTest {
     private final ScriptedServer server = new ScriptedServer();
     private final AtomicInteger asked = new AtomicInteger();
     private final MemoryVault vault = new MemoryVault();
-    private final OrderHistory courses = new OrderHistory(vault);
+    private final OrderHistory courses = new OrderHistory(vault, new TestClock());
     private volatile Duration ahead = Duration.ZERO;
     private final ClusterCertificateStore kept = new ClusterCertificateStore(vault, this::now);
-    private final OrderAttempt run = new OrderAttempt(client(), courses, kept, this::now, () -> 0);
+    private final OrderAttempt run = new OrderAttempt(client(), courses, kept, new TestClock(this::now), () -> 0);
 
     @AfterEach
     void end() {
@@ -54,11 +54,12 @@ final class OrderAttemptTest {
     private AcmeClient client() {
         LocalSecrets secrets = new LocalSecrets(Path.of(""), Map.of());
         return new AcmeClient(
-                new AcmeAccounts(vault, secrets),
+                new AcmeAccounts(vault, secrets, new TestClock()),
                 new NoChallenges(),
                 secrets,
                 new OutboundCalls(new TestClock()),
-                new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
+                new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)),
+                new TestClock());
     }
 
     private Outcome order() throws InterruptedException {

@@ -87,14 +87,19 @@ final class OrderSchedulerTest {
     private OrderPorts ports(GatewayConfig document) {
         LocalSecrets secrets = new LocalSecrets(Path.of(""), Map.of());
         AcmeClient client = new AcmeClient(
-                new AcmeAccounts(vault, secrets),
+                new AcmeAccounts(vault, secrets, new TestClock()),
                 new NoChallenges(),
                 secrets,
                 new OutboundCalls(new TestClock()),
-                new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
-        InstantSource clock = InstantSource.system();
+                new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)),
+                new TestClock());
+        TestClock clock = new TestClock();
         OrderAttempt run = new OrderAttempt(
-                client, new OrderHistory(vault), new ClusterCertificateStore(vault, clock), clock, () -> 0);
+                client,
+                new OrderHistory(vault, new TestClock()),
+                new ClusterCertificateStore(vault, clock),
+                clock,
+                () -> 0);
         return new OrderPorts(() -> document, Runnable::run, certificates, run, clock, outcomes::add);
     }
 }
