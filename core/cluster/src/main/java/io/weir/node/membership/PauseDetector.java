@@ -38,7 +38,6 @@ public final class PauseDetector {
     private long lastNanos;
     private long lastMillis;
     private long wokeNanos;
-    private long awayMillis;
     private boolean configurationSynced = true;
     private boolean entriesSynced = true;
     /** The node catches up after a lost connection, and not after a pause. */
@@ -97,13 +96,10 @@ public final class PauseDetector {
         long slept = (nowMillis - lastMillis) * 1_000_000 - passed;
         if (begun && (passed > AWAY_NANOS || slept > AWAY_NANOS)) {
             wokeNanos = nowNanos;
-            awayMillis = Math.max(passed, passed + slept) / 1_000_000;
             reconnected = false;
             configurationSynced = false;
             entriesSynced = false;
-            LOG.warn(
-                    "this node was paused for {} ms: requests wait until it has caught up with the cluster",
-                    awayMillis);
+            logAbsence(passed, slept);
             cluster.wasAway();
         }
         wokeNanos = begun ? wokeNanos : nowNanos;
@@ -149,6 +145,19 @@ public final class PauseDetector {
 
     boolean isCatchingUp() {
         return !entriesSynced;
+    }
+
+    private static void logAbsence(long passedNanos, long sleptNanos) {
+        String consequence = "requests wait until it has caught up with the cluster";
+        if (passedNanos > AWAY_NANOS) {
+            LOG.warn("this node was paused for {} ms: {}", passedNanos / 1_000_000, consequence);
+        }
+        if (sleptNanos > AWAY_NANOS) {
+            LOG.warn(
+                    "the clock of this node has jumped forward by {} ms, as after a system sleep: {}",
+                    sleptNanos / 1_000_000,
+                    consequence);
+        }
     }
 
     private void logReturn(boolean alone, long nowNanos) {
