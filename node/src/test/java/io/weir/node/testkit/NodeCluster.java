@@ -207,7 +207,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
             arguments.add("--set");
             arguments.add(setting);
         }
-        return launch(node, arguments, variables, folder.resolve("node-" + node + ".log"));
+        return launch(node, arguments, variables, log(node));
     }
 
     private CertFolder.Leaf certificate(int node) {
@@ -271,6 +271,11 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     /** What the node says of each exchange, as a file. */
     public Path accessLog(int node) {
         return folder.resolve("node-" + node + ".access");
+    }
+
+    /** The node's log, with that of its earlier runs. */
+    public Path log(int node) {
+        return folder.resolve("node-" + node + ".log");
     }
 
     public int clusterPort(int node) {

@@ -15,6 +15,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,9 @@ public final class Relays implements AutoCloseable {
     private final Map<Integer, Channel> listeners = new HashMap<>();
     private final Set<Link> links = new HashSet<>();
     private final List<BiPredicate<Integer, Integer>> cuts = new ArrayList<>();
+
+    private BiPredicate<Integer, Integer> distant = (from, to) -> false;
+    private Duration delay = Duration.ZERO;
 
     Relays() {}
 
@@ -81,6 +85,14 @@ public final class Relays implements AutoCloseable {
         onLoop(() -> cuts.add(link));
     }
 
+    /** Delays the bytes of later connections between these nodes in each direction, also after {@link #heal}. */
+    public void delay(BiPredicate<Integer, Integer> link, Duration oneWay) {
+        onLoop(() -> {
+            distant = link;
+            delay = oneWay;
+        });
+    }
+
     /** Cuts all links of this node. */
     public void isolate(int node) {
         cut((from, to) -> from == node || to == node);
@@ -108,6 +120,7 @@ public final class Relays implements AutoCloseable {
         private final int from;
         private final int to;
         private final int target;
+        private final long delayNanos;
         private final Queue<Object> toServer = new ArrayDeque<>();
         private final Queue<Object> toClient = new ArrayDeque<>();
         private @Nullable Channel server;
@@ -117,6 +130,7 @@ public final class Relays implements AutoCloseable {
             this.from = client.remoteAddress().getAddress().getAddress()[3] - FIRST_SOURCE;
             this.to = to;
             this.target = target;
+            this.delayNanos = from >= 0 && distant.test(from, to) ? delay.toNanos() : 0;
         }
 
         void begin() {
@@ -184,6 +198,14 @@ public final class Relays implements AutoCloseable {
 
             @Override
             public void channelRead(ChannelHandlerContext context, Object bytes) {
+                if (delayNanos == 0) {
+                    arrive(bytes);
+                } else {
+                    context.executor().schedule(() -> arrive(bytes), delayNanos, TimeUnit.NANOSECONDS);
+                }
+            }
+
+            private void arrive(Object bytes) {
                 if (links.contains(Link.this)) {
                     held.add(bytes);
                     flush();
