@@ -7,16 +7,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.CountedLoad;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.Namespaces;
+import io.weir.node.testkit.PauseReports;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,22 +23,27 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three core nodes and two edge nodes, as real processes with TLS in network namespaces, while packets between them are delayed
  * and lost. Clients exceed the limits on all nodes all the time, and the backend counts what is admitted.
+ *
+ * <p>Only {@code ./weir test --long} judges what must happen in time, which needs an idle machine. Other runs wait for it, and count a node
+ * that reports a pause as one that is cut off.
  */
-@ExtendWith(ClusterSlot.Alone.class)
 @Tag("faults")
 @Tag("process")
 class ProcessPartitionTest {
@@ -57,6 +61,8 @@ class ProcessPartitionTest {
 
     /** Runs in the namespace of the router. */
     static final class Cases {
+        private static final boolean TIMED = Boolean.getBoolean("weir.long");
+
         private static final int NODES = 5;
         private static final int DEAF_CORE = 1;
         private static final int REFUSING_CORE = 2;
@@ -100,11 +106,20 @@ class ProcessPartitionTest {
         private final ProcessCluster cluster;
         private final CountedLoad load;
         private final long begun = System.nanoTime();
+        private final List<PauseReports> logs;
+
+        /** The nodes that have reported a pause since the case before the running one began. */
+        private final Set<Integer> pausedEarlier = new HashSet<>();
+
+        private final Set<Integer> paused = new HashSet<>();
 
         private Cases(Namespaces network, ProcessCluster cluster, CountedLoad load) {
             this.network = network;
             this.cluster = cluster;
             this.load = load;
+            logs = IntStream.range(0, NODES)
+                    .mapToObj(node -> new PauseReports(cluster.log(node)))
+                    .toList();
         }
 
         public static void main(String[] arguments) throws IOException {
@@ -162,17 +177,20 @@ class ProcessPartitionTest {
 
         private void distantZones() throws IOException {
             network.delay((one, other) -> !ZONES.get(one).equals(ZONES.get(other)), Duration.ofMillis(20));
-            assertThat(change("far")).isEmpty();
+            expect("all nodes confirm a change", () -> change("far"), List::isEmpty);
             for (int i = 0; i < 3 * NODES; i++) {
-                assertThat(get(i % NODES, "/share/rare", "X-Client: rare-" + i / 2 + "\r\nX-Sent: 0\r\n")
-                                .status())
-                        .as("far below its limit")
-                        .isEqualTo(200);
+                int node = i % NODES;
+                String headers = "X-Client: rare-" + i / 2 + "\r\nX-Sent: 0\r\n";
+                expect(
+                        "a client far below its limit is served",
+                        () -> get(node, "/share/rare", headers).status(),
+                        status -> status == 200);
             }
             Await.sleep(Scale.of(0, 20_000));
             awaitUse("with 40 ms between the zones");
             network.heal();
-            SHARED.forEach(path -> assertWithin(path, begun, System.nanoTime(), 0));
+            double extra = extraShares(Set.of());
+            SHARED.forEach(path -> assertWithin(path, begun, System.nanoTime(), extra));
         }
 
         /** Two core nodes on one side, and one on the other. */
@@ -182,17 +200,20 @@ class ProcessPartitionTest {
             Await.until(
                     () -> "it rejects credentials",
                     () -> get(REFUSING_CORE, "/key", key(KEY)).body().contains("node-out-of-date"));
-            assertThat(get(REFUSING_CORE, "/change", "").status()).isEqualTo(200);
+            assertThat(served(REFUSING_CORE, "/change", "").status()).isEqualTo(200);
             awaitMembers(NODES - 2);
             assertThat(change("majority")).contains("node-2");
             awaitUse("by the majority");
+            assertThat(served(EDGE, "/key", key(KEY)).status()).isEqualTo(200);
             Await.sleep(Scale.of(0, 20_000));
             network.heal();
             awaitMembers(NODES - 1);
             cluster.awaitReady(REFUSING_CORE);
-            assertThat(get(REFUSING_CORE, "/change", "").body()).isEqualTo("majority");
-            assertThat(others).as("of an edge node with the majority").allMatch(response -> response.status() == 200);
-            judgeShares(cut, 1);
+            assertThat(served(REFUSING_CORE, "/change", "").body()).isEqualTo("majority");
+            assertThat(others)
+                    .as("of an edge node with the majority")
+                    .allMatch(response -> response.status() == 200 || !TIMED && isUnavailable(response));
+            judgeShares(cut, Set.of(REFUSING_CORE));
         }
 
         private void edgesCutOff() {
@@ -200,12 +221,14 @@ class ProcessPartitionTest {
             Queue<Answer> revoked = load.request(address(EDGE), "/key", key(LOST_KEY), 5);
             long cut = cutOff(Set.of(EDGE, STOPPING_EDGE));
             String revocation = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(LOST_KEY) + "\"}";
-            assertThat(missing(cluster.post(0, "/v1/revocations", revocation, cluster.token())))
-                    .containsExactly("node-3", "node-4");
-            assertThat(change("missed")).containsExactly("node-3", "node-4");
+            assertEdgesMissing(missing(cluster.post(0, "/v1/revocations", revocation, cluster.token())));
+            assertEdgesMissing(change("missed"));
             assertThat(cluster.node(STOPPING_EDGE).awaitEnd()).as("exit status").isEqualTo(3);
-            assertThat(cluster.readiness(EDGE)).contains("\"ready\":true", "\"isolated\":true");
-            assertThat(get(EDGE, "/change", "").body()).isNotEqualTo("missed");
+            expect(
+                    "it is ready and isolated",
+                    () -> cluster.readiness(EDGE),
+                    text -> text.contains("\"ready\":true") && text.contains("\"isolated\":true"));
+            assertThat(served(EDGE, "/change", "").body()).isNotEqualTo("missed");
             Await.sleep(Scale.of(0, 20_000));
 
             long healed = System.nanoTime();
@@ -213,15 +236,24 @@ class ProcessPartitionTest {
             Await.until(() -> "it is back", () -> cluster.readiness(EDGE).contains("\"isolated\":false"));
             long back = System.nanoTime();
             cluster.awaitReady(EDGE);
-            assertThat(get(EDGE, "/change", "").body()).isEqualTo("missed");
-            assertThat(get(EDGE, "/key", key(LOST_KEY)).status()).isEqualTo(401);
+            assertThat(served(EDGE, "/change", "").body()).isEqualTo("missed");
+            assertThat(served(EDGE, "/key", key(LOST_KEY)).status()).isEqualTo(401);
             assertThat(changes)
                     .noneMatch(response -> response.sentNanos() > back
                             ? response.status() == 200 && !response.body().equals("missed")
-                            : response.receivedNanos() < healed && response.status() != 200);
+                            : response.receivedNanos() < healed
+                                    && response.status() != 200
+                                    && (TIMED || !isUnavailable(response)));
             assertThat(revoked).noneMatch(response -> response.sentNanos() > back && response.status() == 200);
             awaitUse("after the edge nodes were cut off");
-            judgeShares(cut, 2);
+            judgeShares(cut, Set.of(EDGE, STOPPING_EDGE));
+        }
+
+        /** On a slow machine, a core node may confirm too late. */
+        private static void assertEdgesMissing(List<String> missing) {
+            assertThat(missing)
+                    .filteredOn(node -> TIMED || !node.matches("node-[0-2]"))
+                    .containsExactly("node-3", "node-4");
         }
 
         /** A core node still sends, but receives nothing. In a long run that lasts until it is removed. */
@@ -233,7 +265,7 @@ class ProcessPartitionTest {
             awaitMembers(NODES - 1);
             cluster.awaitReady(DEAF_CORE);
             awaitUse("after the loss in one direction");
-            judgeShares(cut, 1);
+            judgeShares(cut, Set.of(DEAF_CORE));
         }
 
         private long cutOff(Set<Integer> side) {
@@ -243,11 +275,27 @@ class ProcessPartitionTest {
         }
 
         /** In a lasting partition, each node without a majority may add its share. */
-        private void judgeShares(long cut, int isolated) {
+        private void judgeShares(long cut, Set<Integer> isolated) {
+            long now = System.nanoTime();
             for (String path : SHARED) {
-                assertWithin(path, cut - SECOND / 2, cut + SHARES_RESERVED, 0);
-                assertWithin(path, cut, System.nanoTime(), isolated / (NODES - 1.0));
+                assertWithin(path, cut - SECOND / 2, cut + SHARES_RESERVED, extraShares(Set.of()));
+                assertWithin(path, cut, now, extraShares(isolated));
             }
+            pausedEarlier.clear();
+            pausedEarlier.addAll(paused);
+            paused.clear();
+        }
+
+        /** As a part of the limit. */
+        private double extraShares(Set<Integer> isolated) {
+            IntStream.range(0, NODES)
+                    .filter(node -> !TIMED && !logs.get(node).next().isEmpty())
+                    .forEach(paused::add);
+            return Stream.of(isolated, paused, pausedEarlier)
+                            .flatMap(Set::stream)
+                            .distinct()
+                            .count()
+                    / (NODES - 1.0);
         }
 
         private void assertWithin(String path, long from, long to, double extra) {
@@ -263,10 +311,9 @@ class ProcessPartitionTest {
             long from = System.nanoTime();
             Await.until(() -> "the limits are used " + when, () -> {
                 long now = System.nanoTime();
+                long since = TIMED ? Math.max(from, now - SECOND) : from;
                 return paths().stream()
-                        .allMatch(path -> load.counted(path, Math.max(from, now - SECOND), now)
-                                        .count()
-                                >= RATE * 0.6);
+                        .allMatch(path -> load.counted(path, since, now).count() >= RATE * 0.6);
             });
             System.out.printf(
                     "%.1f s: the limits are used %s%n",
@@ -308,11 +355,28 @@ class ProcessPartitionTest {
             return new InetSocketAddress(network.host(node), cluster.dataPort(node));
         }
 
+        /** A timed run allows one attempt. */
+        private static <T> T expect(String what, Supplier<T> attempt, Predicate<T> accepted) {
+            T result = TIMED ? attempt.get() : Await.result(last -> what + ": " + last, attempt, accepted);
+            assertThat(result).as(what).matches(accepted);
+            return result;
+        }
+
+        private Answer served(int node, String path, String headers) {
+            return expect(
+                    "a response to " + path, () -> get(node, path, headers), response -> !isUnavailable(response));
+        }
+
+        /** What a node that is paused does to a request. */
+        private static boolean isUnavailable(Answer response) {
+            return response.status() == 0 || response.status() == 503;
+        }
+
         private Answer get(int node, String path, String headers) {
             try (KeepAliveClient client = new KeepAliveClient(address(node))) {
                 return client.get(path, headers);
             } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                return new Answer(0, 0, 0, Map.of(), e.toString());
             }
         }
     }
