@@ -3,7 +3,6 @@ package io.weir.node.faults;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.node.faults.Event.Forwarded;
-import io.weir.node.testkit.Namespaces;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,13 +58,17 @@ final class Backends implements AutoCloseable {
               - { name: cookie, match: { path: /cookie/** }, to: cookie }
             """;
 
+    private final String address;
     private final boolean regions;
     private final List<HttpServer> servers = new ArrayList<>();
 
-    Backends(History history, Executor threads) throws IOException {
+    Backends(History history, String address, Executor threads) throws IOException {
+        // Each response would wait for a delayed acknowledgement. Only the first server of a JVM reads this.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+        this.address = address;
         regions = history.regions;
         for (String name : List.of("a", "b", "c")) {
-            HttpServer server = HttpServer.create(new InetSocketAddress(Namespaces.ROUTER, 0), 128);
+            HttpServer server = HttpServer.create(new InetSocketAddress(address, 0), 128);
             server.createContext("/", exchange -> respond(history, name, exchange));
             server.setExecutor(threads);
             server.start();
@@ -97,8 +100,7 @@ final class Backends implements AutoCloseable {
 
     String configuration() {
         String endpoints = servers.stream()
-                .map(server ->
-                        '"' + Namespaces.ROUTER + ":" + server.getAddress().getPort() + '"')
+                .map(server -> '"' + address + ":" + server.getAddress().getPort() + '"')
                 .collect(Collectors.joining(", "));
         String calm = Host.ALL.stream()
                 .map(host -> "  - { name: calm-#, match: { path: /calm/# }, policies: [calm], to: plain }\n"

@@ -27,15 +27,16 @@ final class ChangeChecks {
         this.history = history;
         this.timeline = timeline;
         this.changes = history.all(Change.class);
-        this.reads = history.requests(Route.KEY).stream()
-                .filter(read -> read.status() == 200 || read.status() == 401)
-                .toList();
+        this.reads =
+                history.requests(Route.KEY).stream().filter(Request::judgesKey).toList();
     }
 
-    List<Violation> all() {
-        return Stream.of(lost(), forks(), stalls(), differences())
-                .flatMap(List::stream)
-                .toList();
+    List<Violation> safety() {
+        return Stream.concat(lost().stream(), forks().stream()).toList();
+    }
+
+    List<Violation> times() {
+        return Stream.concat(stalls().stream(), differences().stream()).toList();
     }
 
     /** One violation for each change and node that contradicts it. */
@@ -43,8 +44,7 @@ final class ChangeChecks {
         Map<String, List<Change>> byKey = changes.stream().collect(groupingBy(Change::key));
         Map<List<Object>, Violation> found = new LinkedHashMap<>();
         for (Request read : reads) {
-            decisive(byKey.getOrDefault(read.key(), List.of()), read)
-                    .filter(change -> (change.operation() == Operation.ADD) != (read.status() == 200))
+            contradicted(byKey.getOrDefault(read.key(), List.of()), read)
                     .filter(change -> !mayLack(read, change))
                     .ifPresent(change -> found.merge(
                             List.of(change, read.host()),
@@ -62,6 +62,11 @@ final class ChangeChecks {
                                     first.evidence())));
         }
         return List.copyOf(found.values());
+    }
+
+    /** The acknowledged change that a read shows not to be in effect. */
+    static Optional<Change> contradicted(List<Change> ofKey, Request read) {
+        return decisive(ofKey, read).filter(change -> (change.operation() == Operation.ADD) != (read.status() == 200));
     }
 
     /** The change that must be in effect for a read: the last one that had begun, if it was acknowledged before the read. */
@@ -84,7 +89,7 @@ final class ChangeChecks {
         if (timeline.started(host, read.at()) >= change.end() || confirmedByAll) {
             return false;
         }
-        if (change.missing().contains(host.toString()) && read.at() < change.end() + timeline.recoveryMillis) {
+        if (change.missing().contains(host.toString()) && timeline.settledSince(read.at()) < change.end()) {
             return true;
         }
         // A revocation is also acknowledged by a node that cannot pass it on yet.
@@ -96,8 +101,8 @@ final class ChangeChecks {
     private boolean reached(Host host, Change change, Request read) {
         return timeline.onMajoritySide(host, change.at(), change.end())
                 || Stream.concat(timeline.faults().stream().map(fault -> fault.at() - 1), Stream.of(read.at()))
-                        .filter(at -> at >= change.end() + timeline.recoveryMillis && at <= read.at())
-                        .anyMatch(at -> timeline.connected(host, at - timeline.recoveryMillis, at));
+                        .filter(at -> timeline.settledSince(at) >= change.end() && at <= read.at())
+                        .anyMatch(at -> !history.timed || timeline.connected(host, timeline.settledSince(at), at));
     }
 
     /** All acknowledged revisions form one sequence: one content for each number, and later changes have higher numbers. */

@@ -13,27 +13,35 @@ import java.util.stream.Stream;
 /**
  * Judges a history. It never accuses falsely: an operation took effect at some moment between its beginning and its end, and one
  * without a response may have taken effect at any later time. It allows the exceptions that the docs name, and no others.
+ *
+ * <p>Safety is judged in every history, and its verdict does not depend on the speed of the machine. What has to happen in time is only
+ * judged in a timed history. Other runs wait for it, and record it if it never happens.
  */
 final class Checker {
-    private static final List<String> EVERYONE =
-            Host.ALL.stream().map(Host::toString).toList();
-
     private Checker() {}
 
     /** Ordered by time. */
     static List<Violation> check(History history) {
         Timeline timeline = new Timeline(history);
+        ChangeChecks changes = new ChangeChecks(history, timeline);
+        TrafficChecks traffic = new TrafficChecks(history, timeline);
+        RegionChecks regions = new RegionChecks(history, timeline);
         List<Violation> found = new ArrayList<>();
-        found.addAll(new ChangeChecks(history, timeline).all());
+        found.addAll(changes.safety());
         found.addAll(new LimitChecks(history, timeline).all());
-        found.addAll(new TrafficChecks(history, timeline).all());
+        found.addAll(traffic.safety());
         found.addAll(OnceChecks.all(history));
-        if (history.regions) {
-            found.addAll(new RegionChecks(history, timeline).all());
-        }
         found.addAll(BudgetChecks.all(history));
-        found.addAll(agreement(history, timeline));
-        found.addAll(status(history, timeline, found));
+        found.addAll(history.regions ? regions.safety() : List.of());
+        history.all(Event.Stalled.class)
+                .forEach(stall -> found.add(Violation.at(stall.at(), stall.promise(), stall.what())));
+        if (history.timed) {
+            found.addAll(changes.times());
+            found.addAll(traffic.times());
+            found.addAll(history.regions ? regions.times() : List.of());
+            found.addAll(agreement(history, timeline));
+            found.addAll(status(history, timeline, found));
+        }
         found.sort(Comparator.comparingLong(Violation::from));
         return found;
     }
@@ -59,8 +67,7 @@ final class Checker {
     }
 
     private static boolean agrees(Status status, List<Change> changes, Timeline timeline) {
-        return status.ready()
-                && status.members().containsAll(EVERYONE)
+        return status.isReadyWithAllMembers()
                 && changes.stream()
                         .noneMatch(change -> change.end() < status.at() - timeline.recoveryMillis
                                 && change.revision() > status.revision());

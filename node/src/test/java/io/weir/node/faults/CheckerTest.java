@@ -21,30 +21,44 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("process")
 class CheckerTest {
     private static final int SEEDS = 6;
+
+    /** A run without times waits for these instead. */
+    private static final Set<Promise> TIMED =
+            Set.of(Promise.PROGRESS, Promise.SERVED, Promise.AGREEMENT, Promise.STATUS);
 
     @ParameterizedTest
     @EnumSource
     void findsASeededMistakeAndNothingElse(Mistake mistake) {
-        Set<Promise> broken = LongStream.range(0, mistake == Mistake.NONE ? 3 * SEEDS : SEEDS)
-                .mapToObj(seed -> Checker.check(ModelCluster.history(seed, mistake)))
+        assertThat(brokenBy(mistake, true)).isEqualTo(mistake.breaks);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void findsASeededMistakeOfSafetyWithoutTimes(Mistake mistake) {
+        assertThat(brokenBy(mistake, false))
+                .isEqualTo(mistake.breaks.stream()
+                        .filter(promise -> !TIMED.contains(promise))
+                        .collect(Collectors.toSet()));
+    }
+
+    private static Set<Promise> brokenBy(Mistake mistake, boolean timed) {
+        return LongStream.range(0, mistake == Mistake.NONE ? 3 * SEEDS : SEEDS)
+                .mapToObj(seed -> Checker.check(ModelCluster.history(seed, mistake, timed)))
                 .flatMap(List::stream)
                 .map(Violation::promise)
                 .collect(Collectors.toSet());
-
-        assertThat(broken).isEqualTo(mistake.breaks);
     }
 
     @Test
@@ -141,7 +155,7 @@ class CheckerTest {
     @Test
     void aStartCountsFromWhenTheProcessListensAlsoIfItsClockIsSetMeanwhile() {
         History history = history(
-                Pace.FIXED,
+                true,
                 fault(1, Kind.KILL.of(C1)),
                 fault(2, Kind.START.of(C1)),
                 fault(3, Kind.STEP_CLOCK.of(C1)),
@@ -188,7 +202,7 @@ class CheckerTest {
     @Test
     void aReportHasTheFirstViolationWithTheFaultsBeforeIt() {
         History history = history(
-                Pace.FIXED,
+                true,
                 change(0, C1, Operation.ADD, 201),
                 fault(1, Kind.KILL.of(C1)),
                 read(2, C2, 200),
@@ -230,7 +244,7 @@ class CheckerTest {
 
     @Test
     void knownFailuresNameRunsThatExist() throws IOException {
-        List<String> runs = new ArrayList<>(List.of("short-schedule", "schedule"));
+        List<String> runs = new ArrayList<>(List.of("short-schedule", "schedule", Experiment.PROCESSES));
         Stream.of(Scenario.values()).forEach(scenario -> runs.add(scenario.toString()));
 
         assertThat(Files.readAllLines(KnownFailures.FILE).stream()
@@ -240,10 +254,10 @@ class CheckerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"FIXED, 16, true", "FIXED, 18, false", "ADAPTED, 74, true", "ADAPTED, 76, false"})
-    void aNodeThatListensAfterTwoSecondsHasToBecomeReady(Pace pace, long second, boolean allowed) {
+    @CsvSource({"true, 16, true", "true, 18, false", "false, 1000, true"})
+    void aNodeThatListensAfterTwoSecondsHasToBecomeReady(boolean timed, long second, boolean allowed) {
         History history = history(
-                pace,
+                timed,
                 fault(-1, Kind.KILL.of(E1)),
                 fault(0, Kind.START.of(E1)),
                 new Listening(2_000, E1),
@@ -256,9 +270,9 @@ class CheckerTest {
     }
 
     @Test
-    void anAdaptedStartCountsFromWhenTheNodeIsReady() {
+    void withoutTimesAStartCountsFromWhenTheNodeIsReady() {
         History history = history(
-                Pace.ADAPTED,
+                false,
                 fault(1, Kind.KILL.of(C1)),
                 fault(2, Kind.START.of(C1)),
                 new Listening(4_000, C1),
@@ -303,20 +317,132 @@ class CheckerTest {
                 .containsExactly(Promise.CHANGES);
     }
 
+    @Test
+    void withoutTimesANodeMayLackAChangeUntilTheRunHasSeenAgreement() {
+        Event cut = fault(1, Fault.isolate(List.of(C1)));
+        Event revoked = change(20, C2, Operation.REVOKE, 202);
+        Event healed = fault(60, Kind.HEAL.of());
+
+        assertThat(unsafe(cut, revoked, healed, read(500, C1, 200))).isEmpty();
+        assertThat(unsafe(cut, revoked, healed, agreed(61), read(62, C1, 200))).containsExactly(Promise.CHANGES);
+        assertThat(unsafe(cut, revoked, read(21, C3, 200)))
+                .as("it was never away")
+                .containsExactly(Promise.CHANGES);
+    }
+
+    @Test
+    void withoutTimesANodeThatIsListedAsMissingHasUntilTheNextAgreement() {
+        Event added = new Change(1_000, 2_000, C1, Operation.ADD, "k", 201, 0, "", List.of("e1"));
+
+        assertThat(unsafe(agreed(0), added, read(500, E1, 401))).isEmpty();
+        assertThat(unsafe(added, agreed(3), read(4, E1, 401))).containsExactly(Promise.CHANGES);
+    }
+
+    @Test
+    void aReportedPauseCountsAsAFreezeOfThatNode() {
+        Event paused = new Event.Paused(1_000, 4_000, E1);
+        Event first = session(0, "a");
+
+        assertThat(broken(paused, calm(5, E1))).isEmpty();
+        assertThat(broken(paused, calm(5, C1))).containsExactly(Promise.SERVED);
+        assertThat(broken(paused, calm(20, E1))).containsExactly(Promise.SERVED);
+        assertThat(unsafe(first, paused, session(500, "b"))).isEmpty();
+        assertThat(unsafe(first, paused, agreed(5), session(6, "b"))).containsExactly(Promise.SESSIONS);
+    }
+
+    @Test
+    void theEndOfAPauseEndsNoOtherFreeze() {
+        Timeline timeline = new Timeline(history(
+                false,
+                fault(1, Kind.FREEZE.of(C1)),
+                new Event.Paused(500, 2_000, C1),
+                fault(5, Kind.THAW.of(C1)),
+                new Event.Paused(7_000, 9_000, C1),
+                new Event.Paused(7_500, 8_000, C1)));
+
+        assertThat(LongStream.of(0, 700, 3_000, 6_000, 8_500, 9_000).mapToObj(at -> timeline.allConnected(at, at)))
+                .containsExactly(true, false, false, true, false, true);
+    }
+
+    @Test
+    void withoutTimesANodeThatTheMajorityMissesCountsAsPaused() {
+        Event missed = new Event.Status(
+                5_000, 5_010, C1, 200, true, List.of(), 0, List.of("c1", "c2", "c3", "e2"), List.of("e1 unreachable"));
+        Event first = request(1, C2, Route.SESSION, 200, "a");
+
+        assertThat(unsafe(first, missed, session(6, "b"))).isEmpty();
+        assertThat(unsafe(first, fault(2, Fault.isolate(List.of(C1))), missed, session(6, "b")))
+                .as("a node that is cut off misses all others")
+                .containsExactly(Promise.SESSIONS);
+    }
+
+    @Test
+    void withoutTimesASlowChoiceExplainsOneMoveOfASession() {
+        Event slow = new Request(0, 2_000, 0, E1, Route.SESSION, "k", 200, "a");
+        Event lessSlow = new Request(0, 500, 0, E1, Route.SESSION, "k", 200, "a");
+
+        assertThat(unsafe(slow, session(3, "b"))).isEmpty();
+        assertThat(unsafe(slow, session(3, "b"), session(4, "a"))).containsExactly(Promise.SESSIONS);
+        assertThat(unsafe(lessSlow, session(3, "b"))).containsExactly(Promise.SESSIONS);
+        assertThat(unsafe(lessSlow, session(0, "b"), session(3, "a")))
+                .as("simultaneous")
+                .isEmpty();
+        assertThat(broken(slow, session(3, "b"))).containsExactly(Promise.SESSIONS);
+    }
+
+    @Test
+    void withoutTimesASlotIsJudgedWhileItsLeaseIsCertain() {
+        assertThat(unsafe(oneSlotTooMany(Clients.TIMEOUT_MILLIS - 1_400, 200))).containsExactly(Promise.SLOTS);
+        assertThat(unsafe(oneSlotTooMany(Clients.TIMEOUT_MILLIS - 1_600, 200))).isEmpty();
+    }
+
+    @Test
+    void withoutTimesACrashMayOnlyLoseUsageThatNoCompleteReportHad() {
+        Event served = request(1, E1, Route.CALM, 200, "");
+        Event killed = fault(100, Kind.KILL.of(E1));
+        Event none = usage(200, 0, List.of());
+
+        assertThat(unsafe(served, killed, none)).isEmpty();
+        assertThat(unsafe(served, usage(2, 0, List.of("e1")), killed, none)).isEmpty();
+        assertThat(unsafe(served, usage(2, 1, List.of()), killed, none)).containsExactly(Promise.USAGE);
+        assertThat(unsafe(served, none)).containsExactly(Promise.USAGE);
+        assertThat(unsafe(served, usage(2, 2, List.of("c2")))).containsExactly(Promise.USAGE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWaitInVainBreaksItsPromise(Promise promise) {
+        assertThat(unsafe(new Event.Stalled(0, promise, "a wait"))).containsExactly(promise);
+    }
+
+    private static Set<Promise> unsafe(Event... events) {
+        return Checker.check(history(false, events)).stream()
+                .map(Violation::promise)
+                .collect(Collectors.toSet());
+    }
+
+    private static Event agreed(long second) {
+        return new Event.Agreed(1000 * second, 1000 * second + 10);
+    }
+
+    private static Event usage(long second, long ofE1, List<String> missing) {
+        return new Event.Usage(1000 * second, 1000 * second + 10, C1, 200, Map.of(E1, ofE1), missing);
+    }
+
     private static Set<Promise> brokenInRegions(Event... events) {
-        History history = new History(Pace.FIXED, true);
+        History history = new History(true, true);
         Stream.of(events).forEach(history::add);
         return Checker.check(history).stream().map(Violation::promise).collect(Collectors.toSet());
     }
 
     private static Set<Promise> broken(Event... events) {
-        return Checker.check(history(Pace.FIXED, events)).stream()
+        return Checker.check(history(true, events)).stream()
                 .map(Violation::promise)
                 .collect(Collectors.toSet());
     }
 
-    private static History history(Pace pace, Event... events) {
-        History history = new History(pace);
+    private static History history(boolean timed, Event... events) {
+        History history = new History(timed);
         Stream.of(events).forEach(history::add);
         return history;
     }

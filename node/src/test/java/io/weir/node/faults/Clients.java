@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,8 +39,6 @@ final class Clients {
 
     /** After any fault, these list its failed requests for 15 minutes, so that a status could never be "No problems." The workload also uses up its budget. */
     private static final Set<String> ABOUT_EARLIER_REQUESTS = Set.of("error", "revision", "budget", "model");
-
-    private static final String CATCHING_UP = "the changes since this node was away";
 
     private final Machines machines;
     private final History history;
@@ -104,14 +103,12 @@ final class Clients {
                         .orElseGet(() -> texts(body.path("missing")))));
     }
 
-    void count(Host host, String key) {
+    /** Empty if the cluster does not reply, which breaks other promises. Not recorded. */
+    Optional<Event.Count> count(Host host, String key) {
         long at = history.now();
         JsonNode used = body(admin(host, "GET", "/v1/limits?policy=credit&key=" + secret(key), ""))
                 .at("/quota/used");
-        // A cluster that does not reply breaks other promises.
-        if (used.isNumber()) {
-            history.add(new Event.Count(at, key, used.asLong()));
-        }
+        return used.isNumber() ? Optional.of(new Event.Count(at, key, used.asLong())) : Optional.empty();
     }
 
     /** Not recorded. */
@@ -149,13 +146,6 @@ final class Clients {
         long at = history.now();
         Answer readiness = admin(host, "GET", "/health/ready", "");
         Answer response = admin(host, "GET", "/v1/status", "");
-        // A node that got no processor for 2 s catches up, as after any pause. The status has waited for that, as a
-        // request would.
-        if (history.pace == Pace.ADAPTED
-                && response.status() == 200
-                && waitingFor(readiness).equals(List.of(CATCHING_UP))) {
-            readiness = admin(host, "GET", "/health/ready", "");
-        }
         JsonNode body = body(response);
         List<String> members = body.path("members")
                 .valueStream()
@@ -209,7 +199,7 @@ final class Clients {
                     .forEach(counted ->
                             counts.put(counted, row.at("/figures/requests").asLong()));
         }
-        return history.add(new Usage(at, host, response.status(), counts, texts(body.path("missing"))));
+        return history.add(new Usage(at, history.end(), host, response.status(), counts, texts(body.path("missing"))));
     }
 
     /** This is not recorded. */

@@ -1,5 +1,6 @@
 package io.weir.node.faults;
 
+import io.weir.node.support.Folders;
 import io.weir.node.testkit.Damage;
 import io.weir.node.testkit.Namespaces;
 import java.io.IOException;
@@ -13,19 +14,26 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** The small disk of one host. It is mounted in the mount namespace of the run, and ends with it. */
+/** The disk of one host. A real one is small, is mounted in the mount namespace of the run, and ends with it. */
 final class Disk {
     private static final String SIZE = "128M";
 
-    private final Path folder;
-    private final boolean ext4;
+    enum Type {
+        /** On a loop device, which needs root. */
+        EXT4,
+        /** Each write is synced at once. */
+        TMPFS,
+        /** An ordinary folder, which needs no privileges and cannot be filled. */
+        FOLDER
+    }
 
-    /** @param ext4 on a loop device, which needs root. Otherwise it is a tmpfs, where each write is synced at once */
-    Disk(Path folder, boolean ext4) {
+    private final Path folder;
+    private final Type type;
+
+    /** Call {@link #format} before the first use of a real one. */
+    Disk(Path folder, Type type) {
         this.folder = folder;
-        this.ext4 = ext4;
-        shell("mkdir -p \"$disk\"");
-        format();
+        this.type = type;
     }
 
     /** Why this machine has no disks that {@link #dropUnsynced} works on. */
@@ -41,9 +49,10 @@ final class Disk {
                 scratch.toString()));
     }
 
-    private void format() {
+    void format() {
+        shell("mkdir -p \"$disk\"");
         shell(
-                ext4
+                type == Type.EXT4
                         ? "rm -f \"$disk.img\"; truncate -s " + SIZE
                                 + " \"$disk.img\"; mkfs.ext4 -q -m 0 \"$disk.img\";"
                                 + " mount -o loop \"$disk.img\" \"$disk\""
@@ -56,6 +65,9 @@ final class Disk {
 
     /** The rest that {@code fallocate} leaves is written. */
     void fill() {
+        if (type == Type.FOLDER) {
+            throw new UnsupportedOperationException("only a disk of its own can be filled");
+        }
         shell("cd \"$disk\"; fallocate -l $(($(stat -f -c '%a * %S' .) - 262144)) filler || true;"
                 + " cat /dev/zero >>filler || true; sync filler; cat /dev/zero >>filler || true; sync filler");
     }
@@ -67,15 +79,23 @@ final class Disk {
 
     /** Stops the file system without writing its journal or its cache, as a power failure does. No process may use it. */
     void dropUnsynced() {
-        if (ext4) {
+        if (type == Type.EXT4) {
             shell("xfs_io -x -c shutdown \"$disk\"; umount \"$disk\"; mount -o loop \"$disk.img\" \"$disk\"");
         }
     }
 
     /** No process may use it. */
     void erase() {
-        shell("umount \"$disk\"");
-        format();
+        if (type == Type.FOLDER) {
+            try {
+                Folders.delete(folder);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        } else {
+            shell("umount \"$disk\"");
+            format();
+        }
     }
 
     /**
@@ -106,7 +126,9 @@ final class Disk {
         try {
             int at = (int) (where * (Files.size(file) - 1));
             damage.inflict(file, at);
-            shell("sync -f \"$disk\"");
+            if (type != Type.FOLDER) {
+                shell("sync -f \"$disk\"");
+            }
             return damage + " at " + at + " of " + folder.relativize(file);
         } catch (IOException e) {
             return damage + " of " + folder.relativize(file) + " failed: " + e.getMessage(); // the disk may be full

@@ -33,6 +33,33 @@ sealed interface Event {
         }
     }
 
+    /** A node has reported a pause of its own, which lies within this period. It counts as frozen meanwhile. */
+    record Paused(long at, long end, Host host) implements Event {
+        @Override
+        public String toString() {
+            return host + " was paused " + took(at, end);
+        }
+    }
+
+    /**
+     * The run has seen that the cluster has recovered. Within this period it accepted a change, and each node was ready, had all members,
+     * served a request, and had all changes that were acknowledged before.
+     */
+    record Agreed(long at, long end) implements Event {
+        @Override
+        public String toString() {
+            return "all nodes agree " + took(at, end);
+        }
+    }
+
+    /** The run has given up waiting for something that this promise implies. */
+    record Stalled(long at, Promise promise, String what) implements Event {
+        @Override
+        public String toString() {
+            return what;
+        }
+    }
+
     /** What a fault has done to a file. */
     record Damaged(long at, Host host, String what) implements Event {
         @Override
@@ -125,6 +152,12 @@ sealed interface Event {
      */
     record Request(long at, long end, long id, Host host, Route route, String key, int status, String detail)
             implements Event {
+
+        /** On {@link Route#KEY}: whether the response shows that the key is valid or invalid. */
+        boolean judgesKey() {
+            return status == 200 || status == 401;
+        }
+
         @Override
         public String toString() {
             return "request %d, /%s on %s: %s %s: %s"
@@ -158,6 +191,14 @@ sealed interface Event {
             List<String> problems)
             implements Event {
 
+        boolean isReadyWithAllMembers() {
+            return ready && Host.ALL.stream().allMatch(this::has);
+        }
+
+        boolean has(Host member) {
+            return members.contains(member.toString());
+        }
+
         boolean saysNoProblems() {
             return status == 200 && problems.isEmpty();
         }
@@ -174,7 +215,13 @@ sealed interface Event {
     }
 
     /** A usage report of all forwarded requests on {@link Route#CALM}, by the host that got them. */
-    record Usage(long at, Host host, int status, Map<Host, Long> counts, List<String> missing) implements Event {
+    record Usage(long at, long end, Host host, int status, Map<Host, Long> counts, List<String> missing)
+            implements Event {
+        /** Then it has all requests that had ended before, and their counts are on two disks. */
+        boolean isComplete() {
+            return status == 200 && missing.isEmpty();
+        }
+
         @Override
         public String toString() {
             return "usage on %s: %s %s, missing %s".formatted(host, result(status, ""), counts, missing);

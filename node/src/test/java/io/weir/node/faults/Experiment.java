@@ -1,8 +1,10 @@
 package io.weir.node.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.weir.node.faults.Machines.Discovery;
+import io.weir.node.faults.Schedule.Discovery;
+import io.weir.node.support.Folders;
 import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.Namespaces;
 import java.io.IOException;
@@ -12,28 +14,91 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One run from its start to its report, in a JVM with namespaces for network, mounts and processes. Whatever it starts ends with that
- * JVM. Its folder below {@code target/faults} keeps the report, the whole history and the logs of the nodes.
+ * One run from its start to its report. Its folder below {@code target/faults} keeps the report, the whole history and the logs of the
+ * nodes.
+ *
+ * @param name of its folder
+ * @param title in its report
+ * @param autoRoles the cluster chooses the roles
  */
-final class Experiment {
-    static final String SABOTAGE = "sabotage";
+record Experiment(
+        String name,
+        String title,
+        Discovery discovery,
+        boolean autoRoles,
+        boolean regions,
+        KnownFailures known,
+        Consumer<Run> play) {
+
+    /** The one run with processes that judges no times. */
+    static final String PROCESSES = "processes";
 
     private static final Path FOLDERS = Path.of("target/faults").toAbsolutePath();
 
-    private Experiment() {}
+    static Experiment of(String name, KnownFailures known, Consumer<Run> play) {
+        return new Experiment(name, name, Discovery.SEEDS, false, false, known, play);
+    }
+
+    static Experiment of(Scenario scenario) throws IOException {
+        String name = scenario.toString();
+        boolean regions = scenario == Scenario.LOST_REGION;
+        boolean autoRoles = regions || scenario == Scenario.NEW_CORES;
+        return new Experiment(name, name, Discovery.SEEDS, autoRoles, regions, KnownFailures.of(name), scenario::play);
+    }
+
+    /** @param words {@link #PROCESSES}, or the name of a scenario, or {@code schedule SEED MINUTES [regions]} */
+    private static Experiment parse(List<String> words) throws IOException {
+        String name = words.get(0);
+        if (name.equals(PROCESSES)) {
+            return of(name, KnownFailures.of(name), ProcessFaults::play);
+        }
+        if (words.size() == 1) {
+            return of(Stream.of(Scenario.values())
+                    .filter(scenario -> scenario.toString().equals(name))
+                    .findFirst()
+                    .orElseThrow());
+        }
+        long seed = Long.parseLong(words.get(1));
+        boolean regions = words.contains("regions");
+        Schedule schedule = Schedule.of(seed, Duration.ofMinutes(Integer.parseInt(words.get(2))), regions);
+        return new Experiment(
+                name + "-" + seed,
+                name + " (./weir test --faults " + String.join(" ", words.subList(1, words.size())) + ")",
+                schedule.discovery(),
+                schedule.autoRoles(),
+                regions,
+                KnownFailures.of(name),
+                run -> run.follow(schedule, seed));
+    }
 
     /**
-     * Fails with the report, or skips the test if this machine has no namespaces.
+     * Judges safety on nodes in this JVM, and fails with the report.
      *
-     * @param name of a {@link Scenario}, or {@link #SABOTAGE}, or that of a schedule in the known failures
-     * @param schedule its seed and minutes, and {@code adapted} for that {@link Pace}, or {@code regions}
+     * @param disks an empty folder for the data directories
      */
-    static void run(String name, String... schedule) throws IOException, InterruptedException {
-        Path folder = FOLDERS.resolve(name + (schedule.length == 0 ? "" : "-" + schedule[0]));
-        Namespaces.shell(List.of("env", "folder=" + folder), "rm -rf \"$folder\"; mkdir -p \"$folder\"");
+    void runEmbedded(Path disks) throws IOException {
+        Path folder = emptyFolder();
+        try (Run run = new Run(new History(false, regions), new EmbeddedPlatform(folder, disks, regions))) {
+            Report report = conduct(run);
+            Files.writeString(folder.resolve("report.txt"), report.text());
+            assertThat(report.objections()).as(report::text).isEmpty();
+            System.out.print(report.text());
+        }
+    }
+
+    /**
+     * Runs real processes from a JVM with namespaces for network, mounts and processes. Whatever that JVM starts ends with it. Fails with
+     * the report, or skips the test if this machine has no namespaces.
+     *
+     * @param words see {@link #parse}. All runs but {@link #PROCESSES} are timed
+     */
+    static void runProcesses(String... words) throws IOException, InterruptedException {
+        Experiment experiment = parse(List.of(words));
+        Path folder = experiment.emptyFolder();
         boolean ext4 = Disk.obstacleToExt4(folder).isEmpty();
         List<String> unshare = new ArrayList<>(
                 List.of("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"));
@@ -41,7 +106,7 @@ final class Experiment {
             unshare.add("--map-root-user");
         }
         Optional<String> obstacle = Namespaces.obstacle()
-                .or(() -> hasRegions(name, List.of(schedule)) ? Namespaces.obstacleToDelay() : Optional.empty())
+                .or(() -> experiment.regions ? Namespaces.obstacleToDelay() : Optional.empty())
                 .or(() -> Namespaces.failure(
                         Stream.concat(unshare.stream(), Stream.of("true")).toList()));
         assumeTrue(obstacle.isEmpty(), () -> "no namespaces: " + obstacle.orElseThrow());
@@ -49,73 +114,28 @@ final class Experiment {
                 unshare,
                 Experiment.class,
                 folder.resolve("report.txt"),
-                Stream.concat(Stream.of(folder.toString(), "" + ext4, name), Stream.of(schedule))
-                        .toArray(String[]::new));
+                Stream.concat(Stream.of("" + ext4), Stream.of(words)).toArray(String[]::new));
     }
 
     public static void main(String[] arguments) {
+        List<String> words = List.of(arguments).subList(1, arguments.length);
         int status = 1;
         try {
-            List<String> all = List.of(arguments);
-            status = inside(
-                            Path.of(all.get(0)),
-                            Boolean.parseBoolean(all.get(1)),
-                            all.get(2),
-                            all.subList(3, all.size()))
-                    ? 0
-                    : 1;
+            status = parse(words).runInNamespaces(Boolean.parseBoolean(arguments[0])) ? 0 : 1;
         } catch (IOException | RuntimeException | AssertionError e) {
-            System.out.println(String.join(" ", List.of(arguments).subList(2, arguments.length))
-                    + " FAILED: the run could not be completed");
+            System.out.println(String.join(" ", words) + " FAILED: the run could not be completed");
             e.printStackTrace(System.out);
         }
         System.exit(status);
     }
 
-    private static boolean inside(Path folder, boolean ext4, String name, List<String> scheduleWords)
-            throws IOException {
-        // Each response of a backend would wait for a delayed acknowledgement.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-        boolean regions = hasRegions(name, scheduleWords);
-        long seed = scheduleWords.isEmpty() ? 0 : Long.parseLong(scheduleWords.get(0));
-        Optional<Schedule> schedule = scheduleWords.stream()
-                .skip(1)
-                .findFirst()
-                .map(minutes -> Schedule.of(seed, Duration.ofMinutes(Integer.parseInt(minutes)), regions));
-        boolean adapted = schedule.isPresent() ? scheduleWords.contains("adapted") : !name.equals(SABOTAGE);
-        Pace pace = adapted || regions ? Pace.ADAPTED : Pace.FIXED;
-        try (Run run = new Run(
-                folder,
-                schedule.map(Schedule::discovery).orElse(Discovery.SEEDS),
-                ext4,
-                name.equals(Scenario.NEW_CORES.toString())
-                        || name.equals(Scenario.LOST_REGION.toString())
-                        || schedule.filter(Schedule::autoRoles).isPresent(),
-                pace,
-                regions)) {
-            try {
-                if (schedule.isPresent()) {
-                    run.follow(schedule.get(), seed);
-                } else if (name.equals(SABOTAGE)) {
-                    Sabotage.play(run);
-                } else {
-                    scenario(name).play(run);
-                }
-                run.finish();
-            } finally {
-                Files.write(
-                        folder.resolve("history.txt"),
-                        run.history.all(Event.class).stream().map(History::line).toList());
-            }
-            Report report = Report.of(
-                    schedule.isEmpty()
-                            ? name
-                            : name + " (./weir test --faults " + String.join(" ", scheduleWords) + ")",
-                    run.history,
-                    name.equals(SABOTAGE) ? Sabotage.EXPECTED : KnownFailures.of(name),
-                    at -> NodeLogs.before(folder, run.history, at));
-            if (name.equals(SABOTAGE)) {
-                Sabotage.checkFaults(run, ext4);
+    private boolean runInNamespaces(boolean ext4) throws IOException {
+        boolean timed = !name.equals(PROCESSES);
+        Platform platform = new ProcessPlatform(folder(), discovery, ext4 ? Disk.Type.EXT4 : Disk.Type.TMPFS, regions);
+        try (Run run = new Run(new History(timed, regions), platform)) {
+            Report report = conduct(run);
+            if (!timed && report.objections().isEmpty()) {
+                ProcessFaults.checkEffects(run, ext4);
             }
             System.out.print(report.text());
             if (!ext4) {
@@ -129,14 +149,27 @@ final class Experiment {
         }
     }
 
-    private static boolean hasRegions(String name, List<String> scheduleWords) {
-        return name.equals(Scenario.LOST_REGION.toString()) || scheduleWords.contains("regions");
+    private Report conduct(Run run) throws IOException {
+        try {
+            run.begin(autoRoles);
+            play.accept(run);
+            run.finish();
+        } catch (Run.StalledException recorded) {
+            run.abandon();
+        } finally {
+            Files.write(
+                    folder().resolve("history.txt"),
+                    run.history.all(Event.class).stream().map(History::line).toList());
+        }
+        return Report.of(title, run.history, known, at -> NodeLogs.before(folder(), run.history, at));
     }
 
-    private static Scenario scenario(String name) {
-        return Stream.of(Scenario.values())
-                .filter(scenario -> scenario.toString().equals(name))
-                .findFirst()
-                .orElseThrow();
+    private Path folder() {
+        return FOLDERS.resolve(name);
+    }
+
+    private Path emptyFolder() throws IOException {
+        Folders.delete(folder());
+        return Files.createDirectories(folder());
     }
 }

@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The events of one run. Any thread may add to it. */
 final class History {
-    final Pace pace;
+    /** Whether the promised times are judged too, which needs an idle machine. Safety is always judged. */
+    final boolean timed;
+
     final boolean regions;
 
     final Instant start = Instant.now();
@@ -17,13 +19,20 @@ final class History {
     private final long begun = System.nanoTime();
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
-    History(Pace pace) {
-        this(pace, false);
+    History(boolean timed) {
+        this(timed, false);
     }
 
-    History(Pace pace, boolean regions) {
+    History(boolean timed, boolean regions) {
         this.regions = regions;
-        this.pace = pace;
+        this.timed = timed;
+    }
+
+    /** The events so far, to be judged with times. */
+    History timedCopy() {
+        History copy = new History(true, regions);
+        copy.events.addAll(events);
+        return copy;
     }
 
     /** Rounded down: for the beginning of an event. */
@@ -51,8 +60,10 @@ final class History {
     }
 
     List<Event.Request> requests(Event.Route route) {
-        return all(Event.Request.class).stream()
-                .filter(request -> request.route() == route)
+        return events.stream()
+                .filter(event -> event instanceof Event.Request request && request.route() == route)
+                .map(Event.Request.class::cast)
+                .sorted(Comparator.comparingLong(Event::at))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.faults;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -13,6 +14,9 @@ enum Host {
 
     static final List<Host> CORES = List.of(C1, C2, C3);
     static final List<Host> ALL = List.of(values());
+
+    /** The time that a packet takes in one direction. */
+    static final Duration BETWEEN_REGIONS = Duration.ofMillis(50);
 
     boolean isCore() {
         return CORES.contains(this);
@@ -30,6 +34,11 @@ enum Host {
     /** The hosts of its region, itself included. */
     List<Host> neighbours() {
         return ALL.stream().filter(host -> host.region().equals(region())).toList();
+    }
+
+    /** By their {@link #index}. */
+    static boolean inDifferentRegions(int one, int other) {
+        return !ALL.get(one).region().equals(ALL.get(other).region());
     }
 
     /** Its number in the test kit. */

@@ -20,10 +20,19 @@ final class LimitChecks {
     static final int QUOTA = 20;
     static final int SLOTS = 4;
 
+    /**
+     * The slots of a node count for 1.8 s after it has last renewed them, which it does every 0.3 s. So a pause that is too short to be
+     * reported can end the slot of a request that is older than this.
+     */
+    static final long SLOT_LEASE_MILLIS = 1_500;
+
     /** The node admitted the request at some moment between its sending and its arrival at the backend. */
     private record Admitted(Request request, Forwarded backend) {
         /** A client that gives up frees its slot, although the backend goes on working. */
-        long slotEnd() {
+        long slotEnd(boolean timed) {
+            if (!timed) {
+                return Math.min(backend.end(), request.at() + SLOT_LEASE_MILLIS);
+            }
             return request.status() == 0
                     ? Math.min(backend.end(), request.at() + Clients.TIMEOUT_MILLIS)
                     : backend.end();
@@ -33,10 +42,12 @@ final class LimitChecks {
     private final History history;
     private final Timeline timeline;
     private final Map<Long, Forwarded> forwarded;
+    private final List<Request> onCredit;
 
     LimitChecks(History history, Timeline timeline) {
         this.history = history;
         this.timeline = timeline;
+        this.onCredit = history.requests(Route.CREDIT);
         this.forwarded = history.all(Forwarded.class).stream()
                 .collect(Collectors.toMap(Forwarded::id, Function.identity(), (first, retry) -> first));
     }
@@ -126,8 +137,8 @@ final class LimitChecks {
     }
 
     /** A request that is neither counted nor covered by lost credit would be admitted again. */
-    private Optional<Violation> uncounted(Event.Count count) {
-        long admitted = history.requests(Route.CREDIT).stream()
+    Optional<Violation> uncounted(Event.Count count) {
+        long admitted = onCredit.stream()
                 .filter(request -> request.key().equals(count.key()) && forwarded.containsKey(request.id()))
                 .count();
         return admitted <= count.used()
@@ -139,11 +150,12 @@ final class LimitChecks {
                         count));
     }
 
-    private static Optional<Violation> slots(List<Admitted> group) {
+    private Optional<Violation> slots(List<Admitted> group) {
         List<Admitted> inFlight = new ArrayList<>();
         for (Admitted next : group) {
             inFlight.add(next);
-            inFlight.removeIf(one -> one.slotEnd() <= next.backend().at());
+            inFlight.removeIf(
+                    one -> one.slotEnd(history.timed) <= next.backend().at());
             if (inFlight.size() > SLOTS) {
                 return Optional.of(Violation.at(
                         next.backend().at(),

@@ -27,6 +27,7 @@ import java.util.Set;
 /** The history of an ideal cluster under a schedule: one state, which only the majority's side uses. It can make one mistake. */
 final class ModelCluster {
     private static final long TICK_MILLIS = 100;
+    private static final long TICKS_OF_AN_AGREEMENT = 80;
     private static final long SLOT_MILLIS = 950;
 
     enum Mistake {
@@ -53,7 +54,7 @@ final class ModelCluster {
         }
     }
 
-    private final History history = new History(Pace.FIXED);
+    private final History history;
     private final Mistake mistake;
     private final Random random;
     private State faults = State.WHOLE;
@@ -73,13 +74,14 @@ final class ModelCluster {
     private double tokens = LimitChecks.BURST;
     private long revision;
 
-    private ModelCluster(long seed, Mistake mistake) {
+    private ModelCluster(long seed, Mistake mistake, boolean timed) {
+        this.history = new History(timed);
         this.mistake = mistake;
         this.random = new Random(seed);
     }
 
-    static History history(long seed, Mistake mistake) {
-        ModelCluster model = new ModelCluster(seed, mistake);
+    static History history(long seed, Mistake mistake, boolean timed) {
+        ModelCluster model = new ModelCluster(seed, mistake, timed);
         model.serve(10_000);
         for (Schedule.Step step : Schedule.of(seed, Duration.ofMinutes(2)).steps()) {
             model.apply(step.fault());
@@ -89,7 +91,7 @@ final class ModelCluster {
         model.history.add(new ChangesEnded(model.now));
         for (Host host : Host.ALL) {
             model.keys.forEach(key -> model.read(host, key));
-            model.history.add(new Usage(model.now, host, 200, model.usage, List.of()));
+            model.reportUsage(host);
         }
         return model.history;
     }
@@ -124,6 +126,11 @@ final class ModelCluster {
         for (long end = now + millis; now < end; now += TICK_MILLIS) {
             tokens = Math.min(LimitChecks.BURST, tokens + LimitChecks.RATE * TICK_MILLIS / 1000.0);
             slotEnds.removeIf(slotEnd -> slotEnd <= now);
+            if (!history.timed && faults.isWhole() && now / TICK_MILLIS % TICKS_OF_AN_AGREEMENT == 0) {
+                history.add(new Event.Agreed(now, now));
+                reportUsage(Host.C1);
+                now++;
+            }
             Host host = Host.ALL.get(random.nextInt(Host.ALL.size()));
             if (faults.side(host).size() >= 2) {
                 tick(host);
@@ -137,6 +144,10 @@ final class ModelCluster {
                 }
             }
         }
+    }
+
+    private void reportUsage(Host host) {
+        history.add(new Usage(now, now, host, 200, Map.copyOf(usage), List.of()));
     }
 
     private void tick(Host host) {

@@ -15,7 +15,7 @@ enum Promise {
     SERVED("clients far below a limit are served on the majority's side", "limits.md"),
     SESSIONS("sessions stay with their endpoint", "balancing.md"),
     USAGE("usage adds up", "usage.md"),
-    AGREEMENT("all nodes agree within 15 s of the last repair, or 25 s with regions", "cluster-failures.md"),
+    AGREEMENT("all nodes agree after the last repair: within 15 s, or 25 s with regions", "cluster-failures.md"),
     STATUS("weir status never says \"No problems.\" while a promise is broken", "admin-api.md");
 
     final String text;

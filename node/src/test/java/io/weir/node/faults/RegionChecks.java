@@ -5,6 +5,7 @@ import io.weir.node.faults.Event.Route;
 import io.weir.node.faults.Fault.Kind;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,20 +24,22 @@ final class RegionChecks {
         onCredit = history.requests(Route.CREDIT);
     }
 
-    List<Violation> all() {
-        return Stream.of(unserved(), countedTwice(), movedSeats())
-                .flatMap(found -> found)
+    List<Violation> safety() {
+        return Stream.concat(
+                        history.all(Event.Count.class).stream().flatMap(count -> countedTwice(count).stream()),
+                        movedSeats())
                 .toList();
     }
 
-    private Stream<Violation> unserved() {
+    List<Violation> times() {
         return history.all(Request.class).stream()
                 .filter(request -> isFailure(request) && (needsOnlyItsRegion(request) || isBesideALostRegion(request)))
                 .map(request -> Violation.at(
                         request.end(),
                         Promise.SERVED,
                         "the region " + request.host().region() + " did not serve a request",
-                        request));
+                        request))
+                .toList();
     }
 
     private static boolean isFailure(Request request) {
@@ -87,17 +90,16 @@ final class RegionChecks {
     }
 
     /** Only a process that ends leaves credit that counts as used. */
-    private Stream<Violation> countedTwice() {
+    Optional<Violation> countedTwice(Event.Count count) {
         boolean ended = timeline.faults().stream()
                 .map(event -> event.fault().kind())
                 .anyMatch(kind -> kind.isCrash() || kind == Kind.STOP);
-        return history.all(Event.Count.class).stream()
-                .filter(count -> !ended
-                        && count.used()
-                                > onCredit.stream()
-                                        .filter(request -> request.key().equals(count.key()))
-                                        .count())
-                .map(count -> Violation.at(
+        long requests = onCredit.stream()
+                .filter(request -> request.key().equals(count.key()))
+                .count();
+        return ended || count.used() <= requests
+                ? Optional.empty()
+                : Optional.of(Violation.at(
                         count.at(), Promise.QUOTAS, count.key() + " has more counts than requests", count));
     }
 

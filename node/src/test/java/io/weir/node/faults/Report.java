@@ -27,11 +27,14 @@ record Report(String text, List<String> objections) {
         List<Change> changes = history.all(Change.class);
         String result = !objections.isEmpty()
                 ? "FAILED: " + String.join("; ", objections)
-                : broken.isEmpty() ? "kept all promises" : "broke " + broken.keySet() + ", as is known";
+                : broken.isEmpty()
+                        ? (history.timed ? "kept all promises" : "kept all promises of safety")
+                        : "broke " + broken.keySet() + ", as is known";
         StringBuilder text = new StringBuilder(name + " " + result + "\n");
-        text.append("  %d faults and repairs, %d requests, %d of %d changes acknowledged, %d s%n"
+        text.append("  %d faults and repairs, %d pauses, %d requests, %d of %d changes acknowledged, %d s%n"
                 .formatted(
                         history.all(Injected.class).size(),
+                        history.all(Event.Paused.class).size(),
                         history.all(Request.class).size(),
                         changes.stream().filter(Change::acknowledged).count(),
                         changes.size(),
@@ -61,7 +64,8 @@ record Report(String text, List<String> objections) {
     }
 
     private static Stream<Event> relevant(History history, Violation violation) {
-        List<Injected> before = history.all(Injected.class).stream()
+        List<Event> before = history.all(Event.class).stream()
+                .filter(event -> event instanceof Injected || event instanceof Event.Paused)
                 .filter(fault -> fault.at() <= violation.from())
                 .toList();
         return Stream.concat(

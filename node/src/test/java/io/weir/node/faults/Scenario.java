@@ -69,7 +69,8 @@ enum Scenario {
             run.machines.apply(KILL.of(C3));
             awaitRemoval(run, C1, C3);
             run.machines.apply(Fault.isolate(List.of(C1, E1)));
-            run.awaitStatus(C1, status -> status.problems().toString().contains("isolated"));
+            run.awaitStatus(
+                    C1, "its isolation", status -> status.problems().toString().contains("isolated"));
             run.machines.apply(KILL.of(C2));
             run.machines.discardUnsent(C2);
             run.start(C2, C3);
@@ -82,13 +83,13 @@ enum Scenario {
         }
     },
 
-    /** A majority can store a change, and one core node cannot. */
+    /** A majority can store a change, and one core node cannot. It needs real disks. */
     FULL_DISK {
         @Override
         void play(Run run) {
             run.machines.apply(FILL_DISK.of(C3));
-            run.clients.change(C1, ADD, "one");
-            run.clients.change(C2, ADD, "two");
+            run.change(C1, ADD, "one");
+            run.change(C2, ADD, "two");
             run.machines.apply(FREE_DISK.of(C3));
         }
     },
@@ -100,7 +101,6 @@ enum Scenario {
             run.change(C1, ADD, "leaked");
             run.change(C1, REVOKE, "leaked");
             run.machines.apply(KILL.of(Host.ALL), DAMAGE_LOG.of(C1, C2), START_IN_VAIN.of(C1, C2, C3));
-            Host.CORES.forEach(core -> run.awaitStatus(core, status -> status.status() != 0));
             run.awaitNoStart(Host.CORES);
             Host.CORES.forEach(core -> run.clients.request(core, Route.KEY, "leaked"));
             run.machines.apply(KILL.of(C1, C2, C3), FORM_CLUSTER.of(C3));
@@ -120,6 +120,7 @@ enum Scenario {
                 run.machines.apply(POWER_CUT.of(lost));
                 run.awaitCores(observer, List.of(lost));
                 run.start(lost);
+                run.seeRecovery();
             }
             workload.stop();
         }
@@ -131,17 +132,25 @@ enum Scenario {
         void play(Run run) {
             run.followCores(run.awaitCores(C1, List.of()));
             Workload workload = run.startWorkload(1);
-            run.serve();
+            run.serve(workload);
             run.machines.apply(Fault.isolate(C1.neighbours()));
             C1.neighbours().forEach(host -> awaitRemoval(run, C3, host));
-            run.serve();
+            run.serve(workload);
+            awaitServiceOnBothSides(run);
             run.machines.apply(POWER_CUT.of(C1, E1));
             run.start(C1, E1);
-            run.serve();
+            run.serve(workload);
+            awaitServiceOnBothSides(run);
             run.machines.apply(HEAL.of());
-            run.awaitStatus(C3, status -> status.members().size() == Host.ALL.size());
-            run.serve();
+            run.awaitStatus(C3, "all members", status -> status.members().size() == Host.ALL.size());
+            run.seeRecovery();
+            run.serve(workload);
             workload.stop();
+        }
+
+        private void awaitServiceOnBothSides(Run run) {
+            Host.ALL.forEach(host -> run.awaitServed(host, Route.LOCAL, "local-0"));
+            Fault.rest(C1.neighbours()).forEach(host -> run.awaitServed(host, Route.CALM, "calm-0"));
         }
     },
 
@@ -160,7 +169,7 @@ enum Scenario {
 
         private void useSessions(Run run, Host first, Host host) {
             for (int i = 0; i < SESSIONS_OF_A_NODE; i++) {
-                run.clients.request(host, Route.SESSION, "session-" + first + "-" + i);
+                run.awaitServed(host, Route.SESSION, "session-" + first + "-" + i);
             }
         }
     };
@@ -169,11 +178,12 @@ enum Scenario {
     abstract void play(Run run);
 
     /** Until the observer neither has the other node as a member nor waits for it. */
-    private static void awaitRemoval(Run run, Host observer, Host gone) {
+    static void awaitRemoval(Run run, Host observer, Host gone) {
         run.awaitStatus(
                 observer,
+                "the removal of " + gone,
                 status -> status.status() == 200
-                        && !status.members().contains(gone.toString())
+                        && !status.has(gone)
                         && !status.problems().contains(gone + " unreachable"));
     }
 

@@ -1,7 +1,6 @@
 package io.weir.node.faults;
 
 import io.weir.node.faults.Fault.Kind;
-import io.weir.node.faults.Machines.Discovery;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -20,6 +20,15 @@ import java.util.SplittableRandom;
 record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
     /** A start, the time that the cluster has to recover, and some more in which it must agree. */
     private static final int RECOVERY_SECONDS = 30;
+
+    private static final Set<Trouble> NEED_PROCESSES =
+            Set.of(Trouble.FREEZE_SOME, Trouble.FREEZE_ALL, Trouble.FILL_DISKS, Trouble.MOVE_SOME, Trouble.MOVE_ALL);
+
+    /** How nodes find each other. Seeds are read at a start, so only with DNS can a running node learn of a new address. */
+    enum Discovery {
+        SEEDS,
+        DNS
+    }
 
     /**
      * @param pauseMillis after it
@@ -68,11 +77,21 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
 
     /** @param regions every other episode then hits a whole region, beginning with the first */
     static Schedule of(long seed, Duration length, boolean regions) {
+        return of(seed, length, regions, Set.of());
+    }
+
+    /** Only the faults that an {@link EmbeddedPlatform} has. */
+    static Schedule withoutProcesses(long seed, Duration length) {
+        return of(seed, length, false, NEED_PROCESSES);
+    }
+
+    private static Schedule of(long seed, Duration length, boolean regions, Set<Trouble> excluded) {
         // Neighbouring seeds would give Random nearly the same first numbers.
         Generator generator = new Generator(
                 new Random(new SplittableRandom(seed).nextLong()),
                 seed % 2 == 0 ? Discovery.SEEDS : Discovery.DNS,
-                Math.floorMod(seed, 4) == 3);
+                Math.floorMod(seed, 4) == 3,
+                excluded);
         for (int episode = 0;
                 generator.steps.stream().mapToLong(Step::pauseMillis).sum() < length.toMillis();
                 episode++) {
@@ -89,6 +108,7 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
         private final Random random;
         private final Discovery discovery;
         private final boolean autoRoles;
+        private final Set<Trouble> excluded;
         private final List<Step> steps = new ArrayList<>();
         private final Deque<Trouble> deck = new ArrayDeque<>();
         private final List<Fault> repairs = new ArrayList<>();
@@ -100,7 +120,8 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
         /** A node was stopped in order since the last recovery, which can reduce the voters. */
         private boolean shrunk;
 
-        Generator(Random random, Discovery discovery, boolean autoRoles) {
+        Generator(Random random, Discovery discovery, boolean autoRoles, Set<Trouble> excluded) {
+            this.excluded = excluded;
             this.autoRoles = autoRoles;
             this.random = random;
             this.discovery = discovery;
@@ -113,6 +134,7 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
             for (int troubles = 1 + random.nextInt(3); troubles > 0; troubles--) {
                 if (deck.isEmpty()) {
                     deck.addAll(shuffled(List.of(Trouble.values())));
+                    deck.removeAll(excluded);
                 }
                 if (!begin(deck.getFirst())) {
                     break;

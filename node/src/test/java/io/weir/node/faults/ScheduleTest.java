@@ -8,10 +8,8 @@ import io.weir.node.faults.Timeline.State;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("process")
 class ScheduleTest {
     private static final Duration LONG = Duration.ofMinutes(15);
 

@@ -1,15 +1,20 @@
 package io.weir.node.faults;
 
+import io.weir.node.faults.Event.Agreed;
 import io.weir.node.faults.Event.Injected;
 import io.weir.node.faults.Event.Listening;
+import io.weir.node.faults.Event.Paused;
 import io.weir.node.faults.Event.Ready;
+import io.weir.node.faults.Event.Status;
 import io.weir.node.faults.Fault.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -17,13 +22,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Which faults were in effect when. It is derived from what was injected, never from what the nodes report about each other. */
+/**
+ * Which faults were in effect when. It is derived from what was injected, and from the pauses that nodes report of themselves. A timed
+ * history has recovered some seconds after a repair, and any other when the run has seen that.
+ */
 final class Timeline {
     /** The time that the cluster has after a repair. */
     static final long RECOVERY_MILLIS = 15_000;
 
     /** A node that joins again from another region also waits for dozens of round trips. */
     private static final long IN_REGIONS_MILLIS = 25_000;
+
+    /** In a timed history, a start counts as a repair after this time at the latest. */
+    private static final long MAX_START_MILLIS = 15_000;
 
     /** Before the history, the cluster has always been whole. */
     private static final long ALWAYS = Long.MIN_VALUE / 2;
@@ -117,38 +128,63 @@ final class Timeline {
         }
     }
 
+    /** Only for timed histories. */
     final long recoveryMillis;
+
+    private final boolean timed;
     private final List<Injected> injected;
-    /** Each start is at the time when it counts as a repair. */
-    private final List<Injected> faults;
+    /** Each start is at the time when it counts as a repair, and each pause is a freeze. */
+    private final List<Injected> faults = new ArrayList<>();
 
     private final List<Ready> readies;
+    private final List<Agreed> agreements;
     private final NavigableMap<Long, State> states = new TreeMap<>();
 
     Timeline(History history) {
+        timed = history.timed;
         recoveryMillis = history.regions ? IN_REGIONS_MILLIS : RECOVERY_MILLIS;
         injected = history.all(Injected.class);
         readies = history.all(Ready.class);
+        agreements = history.all(Agreed.class);
         List<Listening> listenings = history.all(Listening.class);
-        faults = injected.stream()
-                .flatMap(event -> !event.fault().kind().isStart()
-                        ? Stream.of(event)
-                        : event.fault().hosts().stream()
-                                .map(host -> new Injected(
-                                        booted(event, host, history.pace, listenings), Kind.START.of(host))))
-                .sorted(Comparator.comparingLong(Injected::at))
-                .toList();
+        injected.forEach(event -> addFault(event, listenings));
+        faults.sort(Comparator.comparingLong(Injected::at));
         State state = State.WHOLE;
         states.put(Long.MIN_VALUE, state);
         for (Injected event : faults) {
             state = state.after(event.fault());
             states.put(event.at(), state);
         }
+        history.all(Paused.class).forEach(this::addPause);
+        if (!timed) {
+            silences(history.all(Status.class)).forEach(this::addPause);
+        }
+        faults.sort(Comparator.comparingLong(Injected::at));
     }
 
-    /** JVMs that share few cores are slow to start. So a start counts later, as the {@link Pace} says, unless that takes too long. */
-    private long booted(Injected start, Host host, Pace pace, List<Listening> listenings) {
-        Stream<? extends Event> booted = pace == Pace.FIXED
+    private void addFault(Injected event, List<Listening> listenings) {
+        Kind kind = event.fault().kind();
+        boolean restarts = !timed && kind == Kind.RESTART;
+        if (!kind.isStart()) {
+            faults.add(
+                    restarts
+                            ? new Injected(
+                                    event.at(), Kind.KILL.of(event.fault().hosts()))
+                            : event);
+        }
+        if (kind.isStart() || restarts) {
+            for (Host host : event.fault().hosts()) {
+                long booted = booted(event, host, listenings);
+                if (booted < Long.MAX_VALUE) {
+                    faults.add(new Injected(booted, Kind.START.of(host)));
+                }
+            }
+        }
+    }
+
+    /** A start takes time. It counts when the process listens, unless that takes too long. Without times, it counts when the node is ready. */
+    private long booted(Injected start, Host host, List<Listening> listenings) {
+        Stream<? extends Event> booted = timed
                 ? listenings.stream().filter(event -> event.host() == host)
                 : readies.stream().filter(event -> event.host() == host);
         return Stream.concat(
@@ -158,7 +194,57 @@ final class Timeline {
                                         && interrupts(event.fault().kind())
                                         && event.fault().hosts().contains(host)))
                 .mapToLong(Event::at)
-                .reduce(start.at() + pace.maxStartMillis, Math::min);
+                .reduce(timed ? start.at() + MAX_START_MILLIS : Long.MAX_VALUE, Math::min);
+    }
+
+    /** It may overlap other pauses and an injected freeze. */
+    private void addPause(Paused pause) {
+        Fault freeze = Kind.FREEZE.of(pause.host());
+        states.put(pause.end(), stateAt(pause.end()));
+        states.put(pause.at(), stateAt(pause.at()));
+        states.subMap(pause.at(), pause.end()).replaceAll((at, state) -> state.after(freeze));
+        faults.add(new Injected(pause.at(), freeze));
+        faults.add(new Injected(pause.end(), Kind.THAW.of(pause.host())));
+    }
+
+    /**
+     * A slow machine can also starve only those threads of a node that send its heartbeats, so that it reports no pause. It then counts as
+     * paused if another node misses it, although no fault has hit either since the last agreement.
+     */
+    private List<Paused> silences(List<Status> statuses) {
+        List<Paused> found = new ArrayList<>();
+        Map<Host, Long> previous = new EnumMap<>(Host.class);
+        for (Status status : statuses) {
+            if (status.status() == 200) {
+                long since = settledSince(status.at());
+                long from = previous.getOrDefault(status.host(), 0L);
+                Host.ALL.stream()
+                        .filter(host -> !status.has(host)
+                                && connected(host, since, status.end())
+                                && connected(status.host(), since, status.end()))
+                        .forEach(host -> found.add(new Paused(from, status.end() + 1, host)));
+                previous.put(status.host(), status.at());
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Faults that were repaired before the result have no effect at this time. That is one recovery time ago, or without times the
+     * beginning of the last agreement.
+     */
+    long settledSince(long at) {
+        return timed
+                ? at - recoveryMillis
+                : agreements.stream()
+                        .filter(agreed -> agreed.end() <= at)
+                        .mapToLong(Agreed::at)
+                        .max()
+                        .orElse(ALWAYS);
+    }
+
+    private State stateAt(long at) {
+        return states.floorEntry(at).getValue();
     }
 
     private static boolean interrupts(Kind kind) {
@@ -170,7 +256,7 @@ final class Timeline {
     }
 
     List<Host> cores(long at) {
-        return during(at, at).iterator().next().cores();
+        return stateAt(at).cores();
     }
 
     /** Whether this held at some moment of the period. */
@@ -220,18 +306,18 @@ final class Timeline {
 
     /**
      * Whether the promises for the majority's side apply to a host in this period. It has reported that it is ready, and has been
-     * {@link #connected} since then or for the time of a recovery.
+     * {@link #connected} since then or {@link #settledSince long enough}.
      */
     boolean onMajoritySide(Host host, long from, long to) {
         return readySince(host, from)
-                .map(ready -> connected(host, Math.max(ready, from - recoveryMillis), to))
+                .map(ready -> connected(host, Math.max(ready, settledSince(from)), to))
                 .orElse(false);
     }
 
     /** Whether the host's region, cut off or not, has had no other fault for the time of a recovery, or since the start of its nodes. */
     boolean hasIntactRegion(Host host, long from, long to) {
         return !sometime(
-                        from - recoveryMillis,
+                        settledSince(from),
                         to,
                         state -> !state.cutsOnlyARegion()
                                 || !state.frozen().isEmpty()
@@ -268,8 +354,14 @@ final class Timeline {
                         .findFirst();
     }
 
+    /** Whether all nodes ran and reached each other during the period. */
+    boolean allConnected(long from, long to) {
+        return !sometime(
+                from, to, state -> !state.cuts().isEmpty() || !Host.ALL.stream().allMatch(state::runs));
+    }
+
     /** Whether no fault was in effect during the period, nor for the time of a recovery before it. */
     boolean recovered(long from, long to) {
-        return !sometime(from - recoveryMillis, to, state -> !state.isWhole());
+        return !sometime(settledSince(from), to, state -> !state.isWhole());
     }
 }

@@ -21,6 +21,12 @@ final class TrafficChecks {
     /** "The last minute" of learned sessions. */
     private static final long SESSION_STORED_MILLIS = 65_000;
 
+    /** After this wait for the cluster's choice of an endpoint, a node chooses alone. */
+    private static final long CHOICE_MILLIS = 2_000;
+
+    /** Simultaneous first requests of a session can get different endpoints if the choice takes longer. */
+    private static final long SIMULTANEOUS_CHOICE_MILLIS = 400;
+
     /** "About" 3 s until usage is on the node's disk, and 9 s until it is on those of two others. */
     private static final long USAGE_WRITTEN_MILLIS = 5_000;
 
@@ -34,8 +40,8 @@ final class TrafficChecks {
         this.timeline = timeline;
     }
 
-    List<Violation> all() {
-        return Stream.of(unserved(), moved(Route.SESSION), moved(Route.COOKIE), usage())
+    List<Violation> safety() {
+        return Stream.of(moved(Route.SESSION), moved(Route.COOKIE), usage())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -44,7 +50,7 @@ final class TrafficChecks {
         return timeline.onMajoritySide(request.host(), request.at(), request.end());
     }
 
-    private List<Violation> unserved() {
+    List<Violation> times() {
         return history.requests(Route.CALM).stream()
                 .filter(request -> request.status() != 200 && onMajoritySide(request))
                 .map(request -> Violation.at(
@@ -55,6 +61,7 @@ final class TrafficChecks {
     /** A cookie holds on every node, a learned session on the majority's side. */
     private List<Violation> moved(Route route) {
         Map<String, Request> assigned = new HashMap<>();
+        Map<String, Long> lastMoves = new HashMap<>();
         List<Violation> found = new ArrayList<>();
         history.requests(route).stream()
                 .filter(request -> request.status() == 200 && (route == Route.COOKIE || onMajoritySide(request)))
@@ -63,7 +70,10 @@ final class TrafficChecks {
                     Request first = assigned.computeIfAbsent(request.key(), key -> request);
                     if (first.end() <= request.at() && !first.detail().equals(request.detail())) {
                         assigned.put(request.key(), request);
-                        if (route == Route.COOKIE || !mayBeForgotten(first, request)) {
+                        long lastMove = lastMoves.getOrDefault(request.key(), Long.MIN_VALUE);
+                        lastMoves.put(request.key(), request.at());
+                        if (route == Route.COOKIE
+                                || !(mayBeForgotten(first, request) || mayBeChosenAlone(first, request, lastMove))) {
                             found.add(Violation.at(
                                     request.end(), Promise.SESSIONS, request.key() + " moved", first, request));
                         }
@@ -72,9 +82,26 @@ final class TrafficChecks {
         return found;
     }
 
+    /** Without times, a slow choice of the cluster explains one move. In a timed run, the choice must not be slow. */
+    private boolean mayBeChosenAlone(Request first, Request next, long lastMove) {
+        if (history.timed) {
+            return false;
+        }
+        List<Request> early = history.requests(Route.SESSION).stream()
+                .filter(request -> request.key().equals(first.key()))
+                .filter(request -> request.at() <= first.end() && request.end() >= lastMove)
+                .toList();
+        long longest = early.stream()
+                .mapToLong(request -> request.end() - request.at())
+                .max()
+                .orElse(0);
+        return Math.max(longest, next.end() - next.at()) >= CHOICE_MILLIS
+                || early.size() > 1 && longest >= SIMULTANEOUS_CHOICE_MILLIS;
+    }
+
     /** All core nodes were down or still starting, after a crash that came before the session had been stored. */
     private boolean mayBeForgotten(Request first, Request next) {
-        long stored = Math.min(next.end(), first.end() + SESSION_STORED_MILLIS);
+        long stored = history.timed ? Math.min(next.end(), first.end() + SESSION_STORED_MILLIS) : next.end();
         return timeline.hadNoCore(first.at(), next.end())
                 && timeline.cores(first.at()).stream()
                         .anyMatch(core -> timeline.hit(core, first.at(), stored, Kind::isCrash)
@@ -91,15 +118,22 @@ final class TrafficChecks {
             List<Request> own =
                     requests.stream().filter(request -> request.host() == host).toList();
             // Without a response, a node may have counted a request that never reached the backend.
-            long max = own.stream()
+            List<Request> possible = own.stream()
                     .filter(request ->
                             forwarded.contains(request.id()) || request.status() / 100 != 4 && request.status() != 503)
                     .filter(request -> !request.detail().equals(Clients.REFUSED))
-                    .count();
-            long min = own.stream()
-                    .filter(request -> request.status() == 200 && survives(request))
-                    .count();
+                    .toList();
+            List<Request> certain = own.stream()
+                    .filter(request -> request.status() == 200
+                            && (history.timed ? survives(request) : isStoredInTime(request, reports)))
+                    .toList();
             for (Usage report : reports) {
+                long max = possible.stream()
+                        .filter(request -> request.at() <= report.end())
+                        .count();
+                long min = certain.stream()
+                        .filter(request -> history.timed || report.isComplete() && request.end() <= report.at())
+                        .count();
                 long counted = report.counts().getOrDefault(host, 0L);
                 if (counted < min || counted > max) {
                     found.add(Violation.at(
@@ -112,6 +146,25 @@ final class TrafficChecks {
             }
         }
         return found;
+    }
+
+    /** Without times, only a complete report shows that a count is on the disks. */
+    private boolean isStoredInTime(Request request, List<Usage> reports) {
+        Host host = request.host();
+        long stored = reports.stream()
+                .filter(report -> report.isComplete() && report.at() >= request.end())
+                .filter(report -> !timeline.sometime(
+                        request.at(), report.end(), state -> !state.full().isEmpty()))
+                .mapToLong(Usage::end)
+                .min()
+                .orElse(END);
+        boolean wasFull =
+                timeline.sometime(request.at(), stored, state -> state.full().contains(host));
+        return !timeline.hit(
+                host,
+                request.at(),
+                stored,
+                kind -> kind.isCrash() || kind.losesFiles() || wasFull && kind == Kind.STOP);
     }
 
     /** Whether its count was safe before each crash and each loss of a disk that followed. */

@@ -3,6 +3,7 @@ package io.weir.node.faults;
 import io.weir.node.faults.Event.Change;
 import io.weir.node.faults.Event.Operation;
 import io.weir.node.faults.Event.Route;
+import io.weir.policy.api.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -12,10 +13,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Steady traffic and changes on all nodes, whatever their state. After the start, no request waits for an earlier one. */
 final class Workload {
+    /** Roughly. */
+    static final int REQUESTS_PER_SECOND = 60;
 
+    private static final long TICK_MILLIS = 200;
     private static final int TICKS_OF_A_CHANGE = 6;
     /** Each quota is exceeded in its time, and is then tried again for the rest of the run. */
     private static final int TICKS_OF_A_QUOTA = 50;
@@ -33,6 +38,9 @@ final class Workload {
     private final Random random;
     private final boolean regions;
     private final AtomicBoolean stopped = new AtomicBoolean();
+    private final AtomicLong limit = new AtomicLong();
+    private final AtomicLong begun = new AtomicLong();
+    private final AtomicLong ended = new AtomicLong();
     private final List<CompletableFuture<?>> sent = new ArrayList<>();
     private final CompletableFuture<Void> ticks;
 
@@ -45,8 +53,8 @@ final class Workload {
 
     private boolean warm;
 
-    /** Begins at once. With regions, it sends the first requests one at a time, and returns after them. */
-    Workload(Clients clients, Executor threads, long seed, Pace pace, boolean regions) {
+    /** Begins when requests are {@link #allow allowed}. With regions, it sends the first requests one at a time, and returns after them. */
+    Workload(Clients clients, Executor threads, long seed, boolean regions) {
         this.regions = regions;
         this.clients = clients;
         this.threads = threads;
@@ -58,12 +66,24 @@ final class Workload {
         warm = true;
         this.ticks = CompletableFuture.runAsync(
                 () -> {
-                    for (int tick = first; !stopped.get(); tick++) {
-                        tick(tick);
-                        pace.awaitTick();
+                    for (int tick = first; !stopped.get(); ) {
+                        if (begun.get() < limit.get()) {
+                            tick(tick++);
+                        }
+                        Await.sleep(TICK_MILLIS);
                     }
                 },
                 threads);
+    }
+
+    /** Lets it send at least this many further requests. It sends them at its full rate, and then waits for more. */
+    void allow(long requests) {
+        limit.accumulateAndGet(begun.get() + requests, Math::max);
+    }
+
+    /** How many requests and changes have ended, with any result. */
+    long ended() {
+        return ended.get();
     }
 
     /** Waits for the requests that are under way. */
@@ -148,6 +168,8 @@ final class Workload {
     }
 
     private void send(Runnable request) {
-        sent.add(CompletableFuture.runAsync(request, warm ? threads : Runnable::run));
+        begun.incrementAndGet();
+        sent.add(CompletableFuture.runAsync(request, warm ? threads : Runnable::run)
+                .thenRun(ended::incrementAndGet));
     }
 }
