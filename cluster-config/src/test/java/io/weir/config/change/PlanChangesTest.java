@@ -2,11 +2,14 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.OwnKinds;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@ExtendWith(OwnKinds.class)
 class PlanChangesTest {
     private static GatewayConfig with(String plan) {
         return ConfigReader.read(

@@ -2,9 +2,12 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.OwnKinds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(OwnKinds.class)
 class AmbiguityWarningsTest {
     private static final String KEY = "api-keys: [{ sha256: " + "a".repeat(64) + " }]";
 

@@ -8,8 +8,6 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
-import io.weir.config.model.Policy;
-import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
@@ -18,15 +16,11 @@ import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.cluster.Services;
 import io.weir.node.internals.Library;
 import io.weir.node.internals.pekko.PrivateActors;
-import io.weir.node.limits.ClusterLimits;
-import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.testkit.Logged;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -355,48 +349,7 @@ class MembershipTest {
         awaitEverywhere(List.of(alone, other), "last", "other");
     }
 
-    /** Who leaves has nothing more to ask of owners: no region is left to take it. The bounds here are those of nobody. */
-    @Test
-    void nodesThatLeaveTogetherDoNotWaitForOwnersOfLimits() throws Exception {
-        List<HostPort> seeds = List.of(new HostPort("127.0.0.1", freePort()), new HostPort("127.0.0.1", freePort()));
-        List<Membership> nodes = new ArrayList<>();
-        List<ClusterLimits> limits = new ArrayList<>();
-        for (HostPort seed : seeds) {
-            NodeSettings settings = settings("node-" + nodes.size(), Profile.STATIC, seed.port(), seeds);
-            Membership node = Membership.start(settings);
-            started.add(node);
-            nodes.add(node);
-            limits.add(ClusterLimits.start(node.system()));
-            node.join(settings);
-        }
-        awaitEverywhere(nodes, "node-0", "node-1");
-        for (ClusterLimits limit : limits) {
-            Await.until(() -> "its owners answer", () -> isAdmittedByOwners(limit));
-        }
-
-        List<CompletableFuture<Done>> left =
-                nodes.stream().map(node -> node.leave().toCompletableFuture()).toList();
-        for (CompletableFuture<Done> one : left) {
-            one.get(Await.SECONDS, TimeUnit.SECONDS);
-        }
-    }
-
-    private static boolean isAdmittedByOwners(ClusterLimits limits) {
-        long before = limits.counts().grants();
-        RequestKey byAddress = new RequestKey(RequestKey.Kind.ADDRESS, "");
-        Limiter limiter = limits.of(new Policy.RateLimit("any", byAddress, 100, 100, Policy.WhenOwnerLost.SHARE));
-        for (int client = 0; client < 20; client++) {
-            byte[] key = ("client-" + client).getBytes(StandardCharsets.UTF_8);
-            if (limiter.admit(key, 0, key.length, System.nanoTime(), new LimitStatus()) == Limiter.Admission.WAIT) {
-                CompletableFuture<Limiter.Admission> decided = new CompletableFuture<>();
-                limiter.await(key, 0, key.length, Runnable::run, (admission, later) -> decided.complete(admission));
-                decided.join();
-            }
-        }
-        return limits.counts().grants() > before;
-    }
-
-    private static void awaitEverywhere(List<Membership> nodes, String... names) {
+    static void awaitEverywhere(List<Membership> nodes, String... names) {
         Await.until(() -> "every node sees " + List.of(names), () -> nodes.stream()
                 .allMatch(node -> names(node).equals(List.of(names))));
         nodes.forEach(node -> Await.until(() -> "it votes", ClusterLog.get(node.system())::caughtUp));
@@ -451,7 +404,7 @@ class MembershipTest {
                 Cluster.get(membership.system()).selfMember().address().port().get();
     }
 
-    private static int freePort() throws Exception {
+    static int freePort() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             return socket.getLocalPort();
         }
@@ -464,6 +417,17 @@ class MembershipTest {
     }
 
     private NodeSettings settings(String name, Profile profile, int port, List<HostPort> seeds, Duration formAfter) {
+        return settings(directory, pekko, name, profile, port, seeds, formAfter);
+    }
+
+    static NodeSettings settings(
+            Path directory,
+            String pekko,
+            String name,
+            Profile profile,
+            int port,
+            List<HostPort> seeds,
+            Duration formAfter) {
         return new NodeSettings(
                 profile,
                 Transport.AUTO,

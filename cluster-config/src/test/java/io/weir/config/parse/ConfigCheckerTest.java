@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.OwnKinds;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -9,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@ExtendWith(OwnKinds.class)
 class ConfigCheckerTest {
     @TempDir
     Path folder;

@@ -3,12 +3,15 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.OwnKinds;
 import io.weir.config.model.GatewayConfig;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@ExtendWith(OwnKinds.class)
 class UnknownNamesTest {
     private static GatewayConfig config(String consumer, String when) {
         return Configuration.of(

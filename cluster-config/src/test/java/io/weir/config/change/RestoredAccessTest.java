@@ -2,13 +2,15 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.OwnKinds;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import java.time.Instant;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@ExtendWith(OwnKinds.class)
 class RestoredAccessTest {
     private static String text(String consumer, String policies, String denied) {
         return """
@@ -77,17 +79,5 @@ class RestoredAccessTest {
                         text("plan: a", "keys, net", "10.0.0.2"),
                         text("plan: a", policies, denied)))
                 .isEqualTo(expected);
-    }
-
-    @Test
-    void reportsAnEarlierKeySet() {
-        String endpoint =
-                "weir: 1\nroutes: [{ name: t, match: { path: /t }, token-endpoint: { issuer: 'https://example.com'%s } }]";
-        String leaked = endpoint.formatted("");
-        String replaced = endpoint.formatted(", key-set: b");
-
-        assertThat(restored(leaked, leaked, replaced)).isEmpty();
-        assertThat(restored(leaked, replaced, leaked))
-                .isEqualTo("accept the signing keys of the key set default again");
     }
 }

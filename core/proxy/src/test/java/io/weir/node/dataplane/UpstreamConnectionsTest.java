@@ -15,16 +15,18 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keep-alive, lenient heads, connection-bound authentication, and timeouts and retries of routes. */
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
-final class UpstreamConnectionsTest {
+public final class UpstreamConnectionsTest {
     private static final String POST = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx";
 
     @Test
@@ -134,14 +136,17 @@ final class UpstreamConnectionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NTLM, ''", "Negotiate, ''", "NTLM, cache"})
-    void anAuthenticatedConnectionBelongsToItsClient(String scheme, String policy) {
+    @ValueSource(strings = {"NTLM", "Negotiate"})
+    void anAuthenticatedConnectionBelongsToItsClient(String scheme) {
+        assertConnectionsBelongToClients(scheme, documents -> documents);
+    }
+
+    /** The tests of the cache repeat it with their policy. */
+    public static void assertConnectionsBelongToClients(String scheme, UnaryOperator<Documents> configuration) {
         try (TestBackend one = authenticating(scheme);
                 TestBackend two = authenticating(scheme);
-                TestGateway gateway = TestGateway.single(Documents.to(one, two)
-                        .route("policies: [" + policy + "]")
-                        .more("policies: [{ name: cache, cache: {} }]")
-                        .toString())) {
+                TestGateway gateway = TestGateway.single(
+                        configuration.apply(Documents.to(one, two)).toString())) {
             String header = "Authorization: " + scheme;
             try (WireClient first = gateway.client();
                     WireClient second = gateway.client();

@@ -2,11 +2,14 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.OwnKinds;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(OwnKinds.class)
 class ConfigDiffTest {
     private static final String BASE =
             """

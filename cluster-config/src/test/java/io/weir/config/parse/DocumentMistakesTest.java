@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.OwnKinds;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.size.HeapGuard;
@@ -10,10 +11,12 @@ import io.weir.config.size.HeapGuard.HeapFullException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(OwnKinds.class)
 class DocumentMistakesTest {
     @Test
     void aDocumentWithTenMistakesReportsTenWithTheirLines() {
@@ -131,10 +134,6 @@ class DocumentMistakesTest {
         policies: [{name: a, rate-limit: {key: address, rate: 1/s, plans: [{name: g, rate: 1/s}, {name: g, rate: 2/s}]}}] | policies[0].rate-limit.plans[1].name | appears twice
         policies: [{name: a, rate-limit: {key: address, rate: 1/s, plans: {g: 1/s}}}]             | policies[0].rate-limit.plans | is a mapping
         policies: [{name: a, rate-limit: {key: address, rate: 1/s, burst: 0}}]                    | policies[0].rate-limit.burst | "0"
-        policies: [{name: a, hsts: {max-age: soon}}]                                              | policies[0].hsts.max-age   | "soon"
-        policies: [{name: a, hsts: {max-age: 30d, preload: true}}]                                | policies[0].hsts.preload   | requirements for preloading are not met
-        policies: [{name: a, https-redirect: {status: 303}}]                                      | policies[0].https-redirect.status | "303"
-        policies: [{name: a, https-redirect: {port: 0}}]                                          | policies[0].https-redirect.port | "0"
         routes: [{name: a, match: {path: /a}}]                                                    | routes[0]                  | has no action
         routes: [{name: a, match: {path: /a}, respond: {}, redirect: {location: /}}]              | routes[0]                  | more than one action
         routes: [{name: a, match: {path: /a/../b}, respond: {}}]                                  | routes[0].match.path       | dot segment
@@ -151,8 +150,6 @@ class DocumentMistakesTest {
         routes: [{name: a, match: {path: /a/{x}}, respond: {}}, {name: b, match: {path: "/a/{y}"}, respond: {}}] | routes[1]   | matches the same requests as route "a"
         consumers: [{name: a, api-keys: [{sha256: abc}]}]                                         | consumers[0].api-keys[0].sha256 | is something else, which is not shown
         consumers: [{name: a, api-keys: [{key: secret}]}]                                         | consumers[0].api-keys[0].key | not a known field
-        policies: [{name: a, cors: {origins: ["https://a.org"]}, jwt: {}}]                        | policies[0].jwt            | is configured in another place
-        routes: [{name: a, match: {path: /a}, respond: {}, cache: {}}]                            | routes[0].cache            | is configured in another place
         plugins: []                                                                               | plugins                    | is configured in another place
         upstreams: [{name: a, endpoints: [], adaptive-concurrency: {}}]                           | upstreams[0].adaptive-concurrency | is configured in another place
         listeners: [{name: a, address: "127.0.0.1:80", tls: {}}]                                  | listeners[0].tls.certificates | is missing

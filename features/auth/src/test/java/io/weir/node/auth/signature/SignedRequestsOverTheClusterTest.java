@@ -1,4 +1,4 @@
-package io.weir.node.app;
+package io.weir.node.auth.signature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -2,10 +2,13 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.OwnKinds;
 import io.weir.config.parse.Configuration;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@ExtendWith(OwnKinds.class)
 class ErrorRateTest {
     @ParameterizedTest(name = "{0} of {1}, then {2} of {3}: {4}")
     @CsvSource({
