@@ -32,7 +32,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 public final class ClusterTraffic implements TrafficService {
     private static final String WIRE = "weir-traffic-wire";
+
+    /** A member that does not reply within it is reported as missing. */
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
+
     private static final Duration READ_COUNTERS = Duration.ofSeconds(5);
     private static final int MAX_FORMER_NODES = 64;
 
@@ -41,25 +44,18 @@ public final class ClusterTraffic implements TrafficService {
 
     private final ClusterCalls calls;
     private final VersionCallers own;
-    private final Duration timeout;
     private final Map<String, Told> last = new ConcurrentSkipListMap<>();
     private final CursorPull<String> copies;
     private final Function<Boolean, CompletionStage<Traffic>> report;
 
     /** Call before the node joins. */
     public ClusterTraffic(ActorSystem<?> system, ClusterCalls calls, VersionCallers own) {
-        this(system, calls, own, REPLY_TIMEOUT);
-    }
-
-    /** @param timeout a member that does not reply within it is reported as missing */
-    ClusterTraffic(ActorSystem<?> system, ClusterCalls calls, VersionCallers own, Duration timeout) {
         this.calls = calls;
         this.own = own;
-        this.timeout = timeout;
         system.systemActorOf(wire(own), WIRE, Props.empty());
         // A node's report is always fetched whole, so there is no cursor.
         CursorPull.Settings<String> settings = new CursorPull.Settings<>(
-                "version-callers", "version-callers-sync", "", Duration.ofMinutes(1), timeout, false);
+                "version-callers", "version-callers-sync", "", Duration.ofMinutes(1), REPLY_TIMEOUT, false);
         copies = new CursorPull<>(settings, calls, Periodic.scheduler(system), new Copy());
         report = calls.onCore(REPORT, any -> copies.pullAll(false).thenApply(this::concluded));
         if (calls.isCore()) { // an edge node has nothing to announce before its first count
@@ -121,7 +117,7 @@ public final class ClusterTraffic implements TrafficService {
     private final class Copy implements CursorPull.Store<String> {
         @Override
         public CompletionStage<CursorPull.Page<String>> pull(String node, String cursor, int page) {
-            return calls.<TrafficMessage, Told>ask(node, WIRE, TrafficMessage.Ask::new, timeout)
+            return calls.<TrafficMessage, Told>ask(node, WIRE, TrafficMessage.Ask::new, REPLY_TIMEOUT)
                     .thenApply(reply -> {
                         last.put(node, reply);
                         return new CursorPull.Page<>(cursor, false);

@@ -9,7 +9,6 @@ import io.weir.node.versions.TrafficService.Traffic;
 import io.weir.node.versions.TrafficService.VersionCallers;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class ClusterTrafficTest {
     private static final Instant BEGIN = Instant.parse("2026-11-25T10:00:00Z");
-
-    /** A living node replies within it on a busy machine too. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @TempDir
     private Path directory;
@@ -63,7 +59,7 @@ class ClusterTrafficTest {
         List<Counted> counted = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, system -> {
             counted.add(Counted.many(counted.size(), 300));
-            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1), TIMEOUT));
+            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1)));
         })) {
             Traffic all = traffic(nodes.get(0));
             assertThat(all.missing()).isEmpty();
@@ -81,7 +77,7 @@ class ClusterTrafficTest {
         List<Counted> counted = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(3, directory, system -> {
             counted.add(Counted.many(counted.size()));
-            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1), TIMEOUT));
+            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1)));
         })) {
             for (ClusterTraffic node : nodes) {
                 Traffic all = traffic(node);

@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -208,7 +209,14 @@ final class ProblemsTest {
     void anOwnerThatIsSilentLeavesTheRequestUndecided() {
         try (TestGateway gateway = TestGateway.start(Transport.AUTO, 1, FakePorts.NO_OWNER, document());
                 WireClient client = gateway.client()) {
-            WireMessage response = client.get("/limited");
+            client.send("GET /limited HTTP/1.1\r\nHost: a\r\n\r\n");
+            Await.until(
+                    () -> "the request has arrived",
+                    () -> gateway.plane().resources().requests() == 1
+                            || !gateway.ended().isEmpty());
+            gateway.awaitLoops();
+            gateway.clock.advance(Duration.ofMinutes(1));
+            WireMessage response = client.answer();
             assertThat(response.status() + " " + response.problem()).isEqualTo("503 undecided");
             assertThat(client.get("/orders").body()).isEqualTo("ok");
         }
