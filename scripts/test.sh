@@ -27,7 +27,7 @@ run_fast_tests() {
     cd "$root"
     if [ $# = 0 ]; then
         tests=$(changed_tests | sort -u)
-    elif case $1 in *Test | *Test#*) true ;; *) false ;; esac then
+    elif case $1 in [A-Z]*) true ;; *) false ;; esac then
         for class in "$@"; do
             [ -n "$(named_tests "$class")" ] || fail "there is no test class '$class' (expected a name such as RolesTest)"
         done

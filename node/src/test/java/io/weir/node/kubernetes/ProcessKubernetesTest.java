@@ -49,7 +49,7 @@ class ProcessKubernetesTest {
     void objectsBecomeRoutesOnAllNodes(@TempDir Path folder) throws Exception {
         ApiServer.PROGRAMS.forEach(program -> assumeTrue(
                 ApiServer.isInstalled(program),
-                () -> program + " is missing; ./weir test installs it with micromamba"));
+                () -> program + " is missing; ./weir test --all installs it with micromamba"));
         Optional<String> obstacle = Namespaces.obstacle();
         assumeTrue(obstacle.isEmpty(), () -> "no network namespaces: " + obstacle.orElseThrow());
         Namespaces.run(Cases.class, folder.resolve("cases.log"), folder.toString());

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A real ACME server (Let's Encrypt's for tests), as a process, with a DNS in which every name is 127.0.0.1. It checks
- * challenges for real, refuses some nonces that are good, and {@code blocked.example.com}. {@code ./weir test} installs it.
+ * challenges for real, refuses some nonces that are good, and {@code blocked.example.com}. {@code ./weir test --all} installs it.
  */
 public final class Pebble implements AutoCloseable {
     /** What an external account may be bound with, where it is asked for: {@link #KEY_ID} and {@link #MAC}. */
@@ -133,7 +133,7 @@ public final class Pebble implements AutoCloseable {
         try {
             processes.add(builder.start());
         } catch (IOException e) {
-            throw new UncheckedIOException(command[0] + " is needed (./weir test installs it)", e);
+            throw new UncheckedIOException(command[0] + " is needed (./weir test --all installs it)", e);
         }
     }
 

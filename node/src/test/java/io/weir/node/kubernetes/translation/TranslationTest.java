@@ -107,8 +107,28 @@ final class TranslationTest {
         return tables.stream();
     }
 
+    static Stream<Arguments> tablesWithoutEngine() throws IOException {
+        return tables().filter(table -> !needsEngine(table));
+    }
+
+    static Stream<Arguments> tablesWithEngine() throws IOException {
+        return tables().filter(TranslationTest::needsEngine);
+    }
+
+    /** A request starts the gateway, and with it the processes of the firewall. */
+    private static boolean needsEngine(Arguments table) {
+        return table.get()[1].toString().matches("(?s).*(modsecurity|owasp).*\\n[A-Z]+ http.*");
+    }
+
     @ParameterizedTest(name = "{0}")
-    @MethodSource("tables")
+    @MethodSource("tablesWithEngine")
+    @Tag("process")
+    void holdsWithTheFirewall(String title, String lines) {
+        holds(title, lines);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("tablesWithoutEngine")
     void holds(String title, String lines) {
         SoftAssertions softly = new SoftAssertions();
         try (Run run = new Run(cluster(title), softly)) {

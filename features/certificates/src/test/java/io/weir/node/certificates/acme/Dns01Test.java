@@ -97,7 +97,7 @@ class Dns01Test {
                 .start();
         Await.until(() -> "the zone is served", () -> {
             assertThat(knot.isAlive())
-                    .as("knotd runs (./weir test installs it)")
+                    .as("knotd runs (./weir test --all installs it)")
                     .isTrue();
             return records("example.test.", Type.SOA) == 1;
         });
