@@ -86,9 +86,9 @@ public final class Hammer implements AutoCloseable {
         return List.copyOf(answers.get(client));
     }
 
-    /** What all clients got. After {@link #close()}. */
+    /** What all clients have got so far. */
     public List<Answer> answers() {
-        return answers.stream().flatMap(List::stream).toList();
+        return answers.stream().flatMap(own -> List.copyOf(own).stream()).toList();
     }
 
     /** Requests and connections that failed. */
