@@ -27,12 +27,12 @@ final class Backlog {
     /**
      * Empty if nothing is left that the worker may begin now. Those that are still running take the rest.
      *
-     * @param computes whether the worker has the optimizing compiler, and prefers the unit tests
+     * @param computes whether the worker has the optimizing compiler, and prefers the classes that gain from it
      */
     synchronized Optional<Entry> take(boolean computes) {
         List<Entry> possible = waiting.stream().filter(this::mayBegin).toList();
         Optional<Entry> next = possible.stream()
-                .filter(entry -> (entry.kind() == Entry.Kind.UNIT) == computes)
+                .filter(entry -> entry.computes() == computes)
                 .findFirst()
                 .or(() -> possible.stream().reduce((earlier, shorter) -> shorter));
         next.ifPresent(waiting::remove);

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import org.junit.jupiter.api.Tag;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reference has what the readers state about each field, and its settings are valid. Their YAML is checked by DocumentationTest. */
+@Tag("slow")
 class ReferenceTest {
     private static final Path SETTINGS = Repository.path("docs/reference/node-settings.md");
 

@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The steps of the README on three nodes, in their order, and then the other commands. The CLI finds the nodes by itself. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("cluster")
+@Tag("slow")
 class CliEndToEndTest {
     private static final String DOCUMENT =
             """

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's visit to the dashboard of a real node, in Chromium. */
 @Tag("process")
+@Tag("slow")
 final class DashboardEndToEndTest {
     private static final String HOSTILE = "<script>alert(1)</script>";
     /** {@code -Dweir.pictures} saves each page in {@code target/dashboard}. */

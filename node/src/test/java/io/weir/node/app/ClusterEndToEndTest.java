@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("cluster")
+@Tag("slow")
 class ClusterEndToEndTest {
     static final String EMPTY =
             """

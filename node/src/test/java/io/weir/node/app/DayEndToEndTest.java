@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * missing file. The configuration is changed after each event.
  */
 @Tag("cluster")
+@Tag("slow")
 class DayEndToEndTest {
     private static final int NODES = 3;
     private static final int CLIENTS = Scale.of(3, 9);
@@ -118,8 +119,11 @@ class DayEndToEndTest {
                 () -> maintenance(cluster, "works/off").statusCode() == 200);
         assertThat(statusesOfWorks(cluster)).containsOnly(200);
 
-        cluster.node(1).kill();
+        // The others would soon know that its process has ended, and then no longer miss it.
+        cluster.links.isolate(1);
         HttpResponse<String> partial = maintenance(cluster, "works/on");
+        cluster.node(1).kill();
+        cluster.links.heal();
         assertThat(partial.statusCode()).isEqualTo(202);
         assertThat(partial.body()).contains("missing", "node-1");
         Await.until(() -> "the crash is told", () -> log(cluster, 0).contains("has been removed from the cluster"));

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Follows each guide in an empty folder: saves its files, runs its commands in one shell, and compares their output. */
 @Tag("process")
 @NeedsFeature(PORTAL)
+@Tag("slow")
 class GuidesTest {
     /** A file that the reader saves, or commands with their output. */
     private static final Pattern BLOCK =

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(ClusterSlot.class)
 @Tag("process")
 @NeedsFeature(MODELS)
+@Tag("slow")
 class ProcessUpdateTest {
     /** No period of a quota or budget ends during a test. */
     private static final Instant MID_MONTH = Instant.parse("2026-06-10T10:00:00Z");

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * properties of {@link Trial}.
  */
 @Tag("cluster")
+@Tag("slow")
 class CombinationsEndToEndTest {
     /** Each call of {@code explain} and {@code access} looks at all routes, so larger revisions make the test slower. */
     private static final int PER_REVISION = 60;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * They run in a network namespace, because EndpointSlices reject loopback addresses. The cases build on each other.
  */
 @Tag("process")
+@Tag("slow")
 class ProcessKubernetesTest {
     @Test
     void objectsBecomeRoutesOnAllNodes(@TempDir Path folder) throws Exception {

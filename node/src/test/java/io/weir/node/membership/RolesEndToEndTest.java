@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with the same settings, in a cluster that wants fewer core nodes. */
 @Tag("cluster")
+@Tag("slow")
 class RolesEndToEndTest {
     private static final int REQUESTS = 5;
     private static final String DOCUMENT =

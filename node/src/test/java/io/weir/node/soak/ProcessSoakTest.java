@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The short form, or with {@code weir.soak} a number of minutes. */
 @Tag("process")
+@Tag("slow")
 class ProcessSoakTest {
     private static final int SHORT_REVISIONS = 450;
     private static final int REVISIONS_PER_MINUTE = 340;

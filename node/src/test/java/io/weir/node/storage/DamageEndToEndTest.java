@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged disks: a cluster repairs them, and a single node waits for {@code weir recover}. */
 @Tag("cluster")
+@Tag("slow")
 class DamageEndToEndTest {
     private static final int CONSUMERS = 2_000;
     private static final String DOCUMENT =

@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * schedule and prints what happened in it.
  */
 @ExtendWith(LibraryErrors.class)
+@Tag("slow")
 class LogSimulationTest {
     private enum Fault {
         BAD_NETWORK,

@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who votes after each kind of event. Every story ends with {@link World#heal}, which checks that nothing was lost. */
 @ExtendWith(LibraryErrors.class)
+@Tag("slow")
 class LogStoriesTest {
     /** Longer than all timeouts. */
     private static final long LONG_MILLIS = 20_000;

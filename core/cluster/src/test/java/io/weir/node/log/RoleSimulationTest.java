@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Core nodes are lost and replaced by edge nodes, under the faults of {@link LogSimulationTest} and with its invariants. */
 @ExtendWith(LibraryErrors.class)
+@Tag("slow")
 class RoleSimulationTest {
     /** An appointment that got lost has to expire. */
     private static final long SETTLING_MILLIS = 70_000;

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
+@Tag("slow")
 class MembershipTest {
     private final List<Membership> started = new CopyOnWriteArrayList<>();
 

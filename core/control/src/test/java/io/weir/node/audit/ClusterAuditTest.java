@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("cluster")
+@Tag("slow")
 class ClusterAuditTest {
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.weir.node.consumers;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the lines, {@code #a} stands for the hash of the key {@code a}. */
+@Tag("slow")
 class ConsumerImportTest {
     private static final ActorSystem<Void> SYSTEM =
             ActorSystem.create(Behaviors.empty(), "imports", ConfigFactory.parseString("pekko.actor.provider=local"));

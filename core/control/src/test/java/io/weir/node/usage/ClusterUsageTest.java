@@ -1,5 +1,6 @@
 package io.weir.node.usage;
 
+import org.junit.jupiter.api.Tag;
 import static io.weir.node.testkit.TestUsage.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class ClusterUsageTest {
     private static final Instant START = Instant.parse("2026-12-01T00:00:00Z");
 

@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log of a single node and its tables on a real disk, with each kind of damage at many positions of each file. */
+@Tag("slow")
 class DamagedFilesTest {
     private static final History HISTORY = new History("cluster", 0);
     private static final int ROWS = 400;

@@ -16,9 +16,9 @@ import java.util.concurrent.Semaphore;
  */
 public final class Idleness {
     /** Together they cover 300 ms, which is longer than the delays by which nodes batch their messages. */
-    private static final int SAMPLES = 12;
+    private static final int SAMPLES = 6;
 
-    private static final long SAMPLE_MILLIS = 25;
+    private static final long SAMPLE_MILLIS = 50;
 
     /** Longer than the interval of whatever polls a deadline. */
     private static final long WATCH_NANOS = 1_000_000_000L;

@@ -1,5 +1,6 @@
 package io.weir.config.access;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Consumer;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Compares the analysis of random rules with the decision that requests get. */
+@Tag("slow")
 class AccessAgreementTest {
     private static final String CUSTOMER = "portal-0123456789abcdef01234567";
     private static final List<String> LEAVES = List.of(

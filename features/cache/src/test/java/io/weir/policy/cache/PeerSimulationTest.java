@@ -1,5 +1,6 @@
 package io.weir.policy.cache;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The caches of several nodes with a network, a backend and a schedule that are made up: what is under way happens in any order,
  * nodes die and come back with nothing, purges reach one node after the other. A seed makes a schedule; the one of a failure is told.
  */
+@Tag("slow")
 final class PeerSimulationTest {
     private static final CachePolicy POLICY = new CachePolicy(
             "cache",

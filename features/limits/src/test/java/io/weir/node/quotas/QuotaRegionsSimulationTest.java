@@ -1,5 +1,6 @@
 package io.weir.node.quotas;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.quotas.decide.FloorPin;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Standing credit on five regions of ten nodes. Each admission is checked against the quota. */
+@Tag("slow")
 final class QuotaRegionsSimulationTest {
     private static final long MS = 1_000_000;
     private static final int NODES = 50;

@@ -1,5 +1,6 @@
 package io.weir.node.quotas;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.quotas.decide.QuotaAccount;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The quota protocol on a model of the log, with delays, losses, copies that lag, edge nodes and crashes. */
+@Tag("slow")
 final class QuotaSimulationTest {
     private static final long MS = 1_000_000;
     private static final int SCHEDULES = Scale.of(40, 1_000);

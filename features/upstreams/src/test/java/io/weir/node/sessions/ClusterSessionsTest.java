@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
+@Tag("slow")
 class ClusterSessionsTest {
     private static final int SESSIONS = 40;
 

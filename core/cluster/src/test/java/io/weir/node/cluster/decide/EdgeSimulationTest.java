@@ -1,5 +1,6 @@
 package io.weir.node.cluster.decide;
 
+import org.junit.jupiter.api.Tag;
 import static io.weir.node.cluster.decide.EdgeWorld.MS;
 import static io.weir.node.cluster.decide.EdgeWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The membership of edge nodes under seeded schedules of faults. {@code -Dweir.seed=N} repeats one. */
+@Tag("slow")
 class EdgeSimulationTest {
 
     @Test

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The sockets of a listener and the life of its QUIC connections. */
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
+@Tag("slow")
 class Http3ConnectionsTest {
     private static final String BODY = "0123456789".repeat(20_000);
 

@@ -1,5 +1,6 @@
 package io.weir.node.concurrency.decide;
 
+import org.junit.jupiter.api.Tag;
 import static io.weir.config.model.Importance.CRITICAL;
 import static io.weir.config.model.Importance.LOW;
 import static io.weir.config.model.Importance.NORMAL;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class SlotSimulationTest {
     private static Concurrency limit(int max, int queue) {
         return new Concurrency(max, queue, Duration.ofSeconds(5));

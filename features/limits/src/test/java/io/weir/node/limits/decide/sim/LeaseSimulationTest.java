@@ -1,5 +1,6 @@
 package io.weir.node.limits.decide.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * Whatever crashes, pauses, is lost or late: no window holds more than its limit promises. {@code -Dweir.seed=N} replays
  * one schedule and prints what happened in it.
  */
+@Tag("slow")
 class LeaseSimulationTest {
     @Test
     void noWindowEverHoldsMoreThanTheLimitPromises() {

@@ -1,5 +1,6 @@
 package io.weir.node.limits.decide.sim;
 
+import org.junit.jupiter.api.Tag;
 import static io.weir.node.limits.decide.sim.Setting.MS;
 import static io.weir.node.limits.decide.sim.Setting.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits over several regions. {@link World} checks the bound at each admission: in each region, or in sum. */
+@Tag("slow")
 class RegionSimulationTest {
     /** Within a region, messages keep their order. */
     private static final Setting.WireSetting LAN = new Setting.WireSetting(0, 0, 0, 1, 0);
