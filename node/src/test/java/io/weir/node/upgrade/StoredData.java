@@ -3,24 +3,40 @@ package io.weir.node.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.storage.DataFiles;
 import io.weir.node.support.RecordTexts;
-import io.weir.node.testkit.FakeTime;
+import io.weir.node.testkit.DamageTrials;
+import io.weir.node.testkit.EmbeddedCluster;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.PreviousRelease;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.admin.VerificationReport;
+import io.weir.protocol.hash.Sha256;
+import java.io.IOException;
+import java.io.Reader;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -28,7 +44,7 @@ import javax.crypto.spec.SecretKeySpec;
  * The nodes that write or open the stored data directories of a release. They run at a fixed date, so that no period or retention
  * depends on the day of the test. The listener has port 0, and the backend is registered at run time, so the data needs no port.
  */
-final class StoredData implements AutoCloseable {
+public final class StoredData implements AutoCloseable {
     /** The time at which the data is written. */
     static final Instant WRITTEN = Instant.parse("2026-06-10T10:00:00Z");
 
@@ -41,22 +57,81 @@ final class StoredData implements AutoCloseable {
     /** Each is one entry of the log, which makes a snapshot after 1,024. */
     static final int MANY_KEYS = 1_100;
 
+    /** Each is one entry of the audit log. That many move from the heap to a table. */
+    static final int MANY_BANS = 64;
+
+    /** A stored consumer that was deleted after one request. */
+    static final String GINA =
+            "{\"external-id\":\"cus_3\",\"api-keys\":[{\"sha256\":\"" + Sha256.hex("gina-key") + "\"}]}";
+
+    private static final Path FILES = Repository.path("node/src/test/resources/stored-data");
     private static final String LOGIN_SECRET = "a-secret-for-tests-0123456789abcdef";
 
-    final ProcessCluster cluster;
+    public final NodeCluster cluster;
+    private final Properties generated = new Properties();
     final TestBackend webhook = TestBackend.saying("ok");
 
     final TestBackend backend = TestBackend.answering(
             request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n" + withLength(RESPONSE));
 
-    StoredData(Path folder, PreviousRelease release, Instant now) {
-        List<String> settings = new ArrayList<>(FakeTime.startingAt(now));
-        settings.addAll(List.of(
+    /** @param prepare makes a cluster with these settings, and starts no node */
+    StoredData(PreviousRelease release, Function<String[], NodeCluster> prepare) {
+        List<String> settings = new ArrayList<>(List.of(
                 "weir.node.port-offset=0",
                 "weir.cluster.discovery.form-after=1s",
                 "WEBHOOK=http://" + webhook.address(),
                 "LOGIN_SECRET=" + LOGIN_SECRET));
-        cluster = ProcessCluster.prepare(folder, nodes(release), settings.toArray(String[]::new));
+        if (release.isAtLeast(PreviousRelease.V0_5_0)) {
+            settings.add("weir.node.region=eu");
+        }
+        cluster = prepare.apply(settings.toArray(String[]::new));
+    }
+
+    /** Today's nodes on the data directories of a release, ten minutes after those were written. They are not started yet. */
+    public static StoredData open(Path folder, PreviousRelease release) throws IOException {
+        unpack(release, folder, name -> true);
+        Path first = folder.resolve("node-0");
+        Map<Path, byte[]> before = DamageTrials.contents(first);
+        assertThat(DataFiles.verifyStopped(first)).isNotEmpty().allMatch(check -> check.status()
+                .equals(VerificationReport.OK));
+        assertThat(DamageTrials.contents(first)).containsExactlyEntriesOf(before);
+        return prepare(folder, release);
+    }
+
+    /** The same with empty data directories, for a {@link #backup} of the release. */
+    static StoredData empty(Path folder, PreviousRelease release) throws IOException {
+        unpack(release, folder, GENERATED::equals);
+        return prepare(folder, release);
+    }
+
+    private static void unpack(PreviousRelease release, Path folder, Predicate<String> wanted) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive(release)))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (wanted.test(entry.getName())) {
+                    Path file = folder.resolve(entry.getName());
+                    Files.createDirectories(file.getParent());
+                    Files.copy(zip, file);
+                    Files.setLastModifiedTime(file, FileTime.from(WRITTEN)); // a node takes the age of its data from it
+                }
+            }
+        }
+    }
+
+    private static StoredData prepare(Path folder, PreviousRelease release) throws IOException {
+        StoredData data = new StoredData(release, settings -> {
+            EmbeddedCluster cluster = EmbeddedCluster.prepare(folder, nodes(release), settings);
+            cluster.clock.setTo(WRITTEN.plus(Duration.ofMinutes(10)));
+            return cluster;
+        });
+        try (Reader values = Files.newBufferedReader(folder.resolve(GENERATED))) {
+            data.generated.load(values);
+        }
+        return data;
+    }
+
+    /** A value from {@link #GENERATED}. */
+    String generated(String name) {
+        return Objects.requireNonNull(generated.getProperty(name), name);
     }
 
     /** The stores of release 0.3.0 can differ, and are merged. */
@@ -65,7 +140,16 @@ final class StoredData implements AutoCloseable {
     }
 
     static Path archive(PreviousRelease release) {
-        return Path.of("src/test/resources/stored-data", release.version() + ".zip");
+        return FILES.resolve(release.version() + ".zip");
+    }
+
+    /** Since release 0.5.0, it has the same state as the archive. */
+    static Path backup(PreviousRelease release) {
+        return FILES.resolve("backup-" + release.version() + ".weir");
+    }
+
+    static String passphrase(PreviousRelease release) {
+        return "a backup of " + release.version();
     }
 
     private static String withLength(String body) {
@@ -114,9 +198,13 @@ final class StoredData implements AutoCloseable {
 
     /** A call of the portal, as the customer with the subject {@code carol}. */
     WireMessage portal(String method, String path, String body) throws GeneralSecurityException {
+        return portalAs("carol", method, path, body);
+    }
+
+    WireMessage portalAs(String subject, String method, String path, String body) throws GeneralSecurityException {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-        String claims = "{\"iss\":\"https://id.example.com\",\"sub\":\"carol\",\"email\":\"carol@example.com\",\"exp\":"
-                + WRITTEN.plus(Duration.ofDays(1)).getEpochSecond() + "}";
+        String claims = "{\"iss\":\"https://id.example.com\",\"sub\":\"%s\",\"email\":\"%s@example.com\",\"exp\":%d}"
+                .formatted(subject, subject, WRITTEN.plus(Duration.ofDays(1)).getEpochSecond());
         String signed =
                 base64.encodeToString(bytes("{\"alg\":\"HS256\"}")) + "." + base64.encodeToString(bytes(claims));
         Mac mac = Mac.getInstance("HmacSHA256");

@@ -3,12 +3,15 @@ package io.weir.node.upgrade;
 import static io.weir.node.testkit.PreviousRelease.V0_2_0;
 import static io.weir.node.testkit.PreviousRelease.V0_3_0;
 import static io.weir.node.testkit.PreviousRelease.V0_4_0;
+import static io.weir.node.testkit.PreviousRelease.V0_5_0;
 import static io.weir.node.upgrade.StoredData.WRITTEN;
 import static io.weir.node.upgrade.StoredData.bytes;
 import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.testkit.FakeTime;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestCa;
@@ -23,8 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -37,11 +42,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the release that {@code -Dweir.release} names, and packs its data directories for {@link ProcessStoredDataTest}. It is not part
+ * Runs the release that {@code -Dweir.release} names, and packs its data directories for {@link StoredDataTest}. It is not part
  * of the test suite, and needs the history of the repository. {@code docs/dev/releases.md} has the command.
  */
 @Tag("process")
 class StoredDataWriter {
+    private static final Instant END_OF_MAY = Instant.parse("2026-05-31T12:00:00Z");
+
     /** A line that names a release is left out for the earlier ones. */
     private static final String CONFIGURATION =
             """
@@ -50,9 +57,12 @@ class StoredDataWriter {
             upstreams:
               - { name: app, endpoints: [{ address: "127.0.0.1:1", backup: true }] } # 0.4.0
               - { name: retired, endpoints: ["127.0.0.1:2"] }
+              - { name: regional, endpoints: [{ address: "127.0.0.1:1", backup: true }], sticky: { key: "header:X-Key", scope: region } } # 0.5.0
             consumers:
               - { name: alice, api-keys: [{ sha256: "@ALICE@" }] }
               - { name: mallory, api-keys: [{ sha256: "@MALLORY@" }] }
+              - { name: dave, plan: metered, external-id: cus_2, api-keys: [{ sha256: "@DAVE@" }] } # 0.5.0
+              - { name: scanner, api-keys: [{ sha256: "@SCANNER@" }] } # 0.5.0
             policies:
               - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
               - { name: month, rate-limit: { key: consumer, quota: { requests: 10, per: month } } } # 0.2.0
@@ -62,6 +72,8 @@ class StoredDataWriter {
               - { name: prepaid, budget: { key: consumer, balance: 0, prices: { m: { input: 1000, output: 2000 } } } } # 0.4.0
               - { name: once, idempotency: {} } # 0.4.0
               - { name: login, authenticate: { any-of: [{ jwt: { issuer: "https://id.example.com", secret: "env:LOGIN_SECRET" } }] } } # 0.4.0
+              - { name: abusers, ban: { key: consumer, on: [404], after: 2 } } # 0.5.0
+              - { name: networks, ban: { on: [] } } # 0.5.0
             routes:
               - { name: text, match: { path: /text }, policies: [keys], respond: { status: 200, body: "@TEXT@" } }
               - { name: quota, match: { path: /quota }, policies: [keys, month], respond: { status: 200 } } # 0.2.0
@@ -73,9 +85,13 @@ class StoredDataWriter {
               - { name: prepaid, match: { path: /prepaid/** }, policies: [keys, prepaid], to: app } # 0.4.0
               - { name: pay, match: { path: /pay }, policies: [keys, once], to: app } # 0.4.0
               - { name: portal, match: { path: /portal/** }, policies: [login], portal: { plans: [free, gold] } } # 0.4.0
+              - { name: metered, match: { path: /metered }, policies: [keys], respond: { status: 200 } } # 0.5.0
+              - { name: guarded, match: { path: /guarded }, policies: [networks, keys, abusers], respond: { status: 404 } } # 0.5.0
+              - { name: regional, match: { path: /regional }, to: regional } # 0.5.0
             plans: # 0.4.0
               - { name: free, routes: [sold], quota: { requests: 3, per: month } } # 0.4.0
               - { name: gold, routes: [sold], quota: { requests: 100, per: month }, approval: true } # 0.4.0
+              - { name: metered, routes: [metered], price: { fixed: 31, unit: 0.5 } } # 0.5.0
             alerts: # 0.2.0
               - { name: broken, when: "errors(broken) >= 1 over 30m", to: { webhook: "env:WEBHOOK" } } # 0.2.0
             """;
@@ -89,8 +105,11 @@ class StoredDataWriter {
     @Test
     void write(@TempDir Path folder) throws Exception {
         String classPath = release.classPath();
-        try (StoredData data = new StoredData(folder, release, WRITTEN)) {
-            ProcessCluster cluster = data.cluster;
+        try (StoredData data = new StoredData(
+                release, settings -> ProcessCluster.prepare(folder, StoredData.nodes(release), settings))) {
+            ProcessCluster cluster = (ProcessCluster) data.cluster;
+            FakeTime.startingAt(release.isAtLeast(V0_5_0) ? END_OF_MAY : WRITTEN)
+                    .forEach(cluster::set);
             IntStream.range(0, StoredData.nodes(release)).forEach(node -> cluster.install(node, classPath));
             cluster.unset("weir.access-log.output"); // 0.1.0 has another name for it
             if (release.isAtLeast(V0_4_0)) {
@@ -100,24 +119,39 @@ class StoredDataWriter {
             IntStream.range(0, StoredData.nodes(release)).forEach(cluster::startUnready);
             configure(cluster, 0, "one");
             IntStream.range(0, StoredData.nodes(release)).forEach(cluster::awaitReady);
+            if (release.isAtLeast(V0_5_0)) {
+                closeAMonth(data);
+            }
             configure(cluster, 0, "two");
 
             writeAccess(data);
             if (release.isAtLeast(V0_2_0)) {
                 writeCounts(data);
             }
+            if (release.isAtLeast(V0_5_0)) {
+                writeBans(data); // before the snapshot, which moves their audit entries into a file
+            }
             if (release.isAtLeast(V0_4_0)) {
                 writeCustomers(data);
+            }
+            if (release.isAtLeast(V0_5_0)) {
+                writeTeam(data);
+                writeRegion(data);
+                writeFormerConsumer(data);
             }
             stop(cluster, 0);
             if (release == V0_3_0) {
                 diverge(data);
             }
+            pack(folder);
+            if (release.isAtLeast(V0_5_0)) {
+                cluster.startAgain(0);
+                writeBackup(cluster, folder, classPath);
+            }
         }
-        pack(folder);
     }
 
-    private void configure(ProcessCluster cluster, int node, String text) {
+    private void configure(NodeCluster cluster, int node, String text) {
         String yaml = CONFIGURATION
                 .lines()
                 .filter(line -> Stream.of(PreviousRelease.values())
@@ -126,6 +160,8 @@ class StoredDataWriter {
                 .collect(Collectors.joining())
                 .replace("@ALICE@", Sha256.hex(bytes("alice-key")))
                 .replace("@MALLORY@", Sha256.hex(bytes("mallory-key")))
+                .replace("@DAVE@", Sha256.hex(bytes("dave-key")))
+                .replace("@SCANNER@", Sha256.hex(bytes("scanner-key")))
                 .replace("@TEXT@", text);
         // A rejected attempt would be in the audit log.
         Await.until(cluster.node(node)::output, () -> cluster.isReady(node) || lacksOnlyAConfiguration(cluster));
@@ -133,7 +169,7 @@ class StoredDataWriter {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
-    private boolean lacksOnlyAConfiguration(ProcessCluster cluster) {
+    private boolean lacksOnlyAConfiguration(NodeCluster cluster) {
         return IntStream.range(0, StoredData.nodes(release))
                 .allMatch(node -> cluster.readiness(node).contains("PUT /v1/config"));
     }
@@ -249,9 +285,98 @@ class StoredDataWriter {
                 () -> data.pay(key, "order-1", "{}").status() == 200);
     }
 
+    /** The node runs on the last day of May, and then starts again at {@link StoredData#WRITTEN}. */
+    private static void closeAMonth(StoredData data) {
+        for (int i = 0; i < 3; i++) {
+            expect(200, data.request(0, "/metered", "dave-key"));
+        }
+        Await.until(
+                () -> "the units: " + data.get(0, "/v1/bills/current"),
+                () -> data.get(0, "/v1/bills/current").at("/lines/0/units").asInt() == 3);
+        stop(data.cluster, 0);
+        FakeTime.startingAt(WRITTEN).forEach(data.cluster::set);
+        data.cluster.startAgain(0);
+        Await.until(
+                () -> "May is closed",
+                () -> !data.get(0, "/v1/bills").path("closed").isEmpty());
+        for (int i = 0; i < 2; i++) {
+            expect(200, data.request(0, "/metered", "dave-key"));
+        }
+    }
+
+    /** One colleague is a member, one was removed, and one invitation is open. */
+    private void writeTeam(StoredData data) throws GeneralSecurityException {
+        for (String colleague : List.of("erin", "frank")) {
+            expect(200, data.portalAs(colleague, "POST", "invitation/accept", "{\"token\":\"" + invite(data) + "\"}"));
+        }
+        String frank =
+                expect(200, data.portal("GET", "team", "")).at("/members/2/id").asText();
+        expect(200, data.portal("DELETE", "team/members/" + frank, ""));
+        generated.put("invitation", invite(data));
+    }
+
+    private static String invite(StoredData data) throws GeneralSecurityException {
+        return expect(201, data.portal("POST", "team/invitations", ""))
+                .path("token")
+                .asText();
+    }
+
+    /** The log also has the region of the voter. */
+    private void writeRegion(StoredData data) {
+        String endpoint = data.backend.address();
+        generated.put("endpoint", endpoint);
+        data.admin(0, "PUT", "/v1/upstreams/regional/registrations/" + endpoint + "?ttl=1d&region=eu&zone=a", "");
+        Await.until(
+                () -> "the backend is in use",
+                () -> data.cluster.get(0, "/v1/upstreams").contains(endpoint));
+        expect(200, data.request(0, "/regional", "session-1"));
+    }
+
+    /** Its id is kept for a consumer that returns with the same name and external id. */
+    private static void writeFormerConsumer(StoredData data) {
+        data.admin(0, "PUT", "/v1/consumers/gina", StoredData.GINA);
+        expect(200, data.request(0, "/quota", "gina-key"));
+        data.admin(0, "DELETE", "/v1/consumers/gina", "");
+    }
+
+    private static void writeBans(StoredData data) {
+        for (int i = 0; i < StoredData.MANY_BANS; i++) {
+            data.admin(
+                    0,
+                    "POST",
+                    "/v1/bans",
+                    "{\"address\":\"203.0.113." + i + "\",\"for\":\"1d\",\"reason\":\"scraping\"}");
+        }
+        Await.until(
+                () -> "the policy bans",
+                () -> data.request(0, "/guarded", "scanner-key").status() == 403);
+        Await.until(
+                () -> "the audit log has the ban",
+                () -> data.cluster.get(0, "/v1/audit?limit=1000").contains("abusers"));
+    }
+
+    /** The command line of the release encrypts it. */
+    private void writeBackup(NodeCluster cluster, Path folder, String classPath) throws IOException {
+        Path file = folder.resolve("backup");
+        ProcessBuilder command = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        classPath,
+                        "io.weir.cli.Cli",
+                        "backup",
+                        file.toString())
+                .inheritIO();
+        command.environment().put("WEIR_SERVER", cluster.admin(0, "").toString());
+        command.environment()
+                .put("WEIR_TOKEN_FILE", folder.resolve("admin-token").toString());
+        command.environment().put("WEIR_BACKUP_PASSPHRASE", StoredData.passphrase(release));
+        assertThat(command.start().onExit().join().exitValue()).isZero();
+        Files.write(StoredData.backup(release), Files.readAllBytes(file));
+    }
+
     /** Node 0 has stopped, and misses a revision and a deletion. Then each node runs alone, and stores what no other one has. */
     private void diverge(StoredData data) {
-        ProcessCluster cluster = data.cluster;
+        NodeCluster cluster = data.cluster;
         Await.until(
                 () -> "node 0 has left",
                 () -> !data.get(1, "/v1/cluster").path("members").toString().contains("node-0"));
@@ -274,7 +399,7 @@ class StoredDataWriter {
         return json(response.body().startsWith("{") ? response.body() : "{}");
     }
 
-    private static void stop(ProcessCluster cluster, int node) {
+    private static void stop(NodeCluster cluster, int node) {
         assertThat(cluster.node(node).terminate())
                 .as(cluster.node(node).output())
                 .isZero();

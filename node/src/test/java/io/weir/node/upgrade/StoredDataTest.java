@@ -4,83 +4,87 @@ import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static io.weir.node.testkit.PreviousRelease.V0_2_0;
 import static io.weir.node.testkit.PreviousRelease.V0_3_0;
 import static io.weir.node.testkit.PreviousRelease.V0_4_0;
-import static io.weir.node.upgrade.StoredData.WRITTEN;
+import static io.weir.node.testkit.PreviousRelease.V0_5_0;
 import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.cluster.DurableDataAge;
-import io.weir.node.storage.DataFiles;
-import io.weir.node.testkit.ClusterSlot;
-import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.NeedsFeature;
+import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.PreviousRelease;
-import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
-import io.weir.protocol.admin.VerificationReport;
+import java.io.File;
 import java.io.IOException;
-import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts nodes on the data directories that {@link StoredDataWriter} has made with each release. */
-@ExtendWith(ClusterSlot.class)
-@Tag("process")
+@Tag("cluster")
 @NeedsFeature(PORTAL)
-class ProcessStoredDataTest {
+class StoredDataTest {
     private static final String USAGE = "/v1/usage?from=2026-06-10&to=2026-06-11&by=consumer&route=";
 
-    /** The entries of the audit log, with the releases whose data has them. A star stands for an id or a port. */
+    /** The entries of the audit log, with the releases whose data has them. A star stands for an id or a port. The line of bans stands for those of the admin, and one of a policy. */
     private static final String AUDIT =
             """
-            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 PUT /v1/config 200
-            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 PUT /v1/config 200
-            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 POST /v1/revocations 200
-            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 POST /v1/tokens 201
-            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 POST /v1/upstreams/retired/endpoints/127.0.0.1:2/drain 200
-            0.1.0 0.2.0 0.3.0 0.4.0 | node-0 PUT /v1/certificates/partner 200
-                        0.3.0       | node-0 POST /v1/revocations 200
-                  0.2.0 0.3.0 0.4.0 | node-0 POST /v1/maintenance/works/on 200
-                  0.2.0 0.3.0 0.4.0 | node-0 POST /v1/errors/*/mute 200
-                  0.2.0 0.3.0 0.4.0 | node-0 POST /v1/errors/*/comments 200
-                        0.3.0       | node-1 PUT /v1/config 200
-                        0.3.0       | node-1 DELETE /v1/revocations/* 200
-                        0.3.0       | node-0 POST /v1/revocations 200
-                        0.3.0       | node-0 POST /v1/tokens 201
-                        0.3.0       | node-1 POST /v1/revocations 200
-                        0.3.0       | node-1 POST /v1/tokens 201
-                        0.3.0       | node-2 POST /v1/revocations 200
-                        0.3.0       | node-2 POST /v1/tokens 201
-                              0.4.0 | node-0 PUT /v1/consumers/bob 201
-                              0.4.0 | node-0 POST /v1/consumers/bob/keys 201
-                              0.4.0 | node-0 PUT /v1/upstreams/app/registrations/* 200
-                              0.4.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
-                              0.4.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
-                              0.4.0 | node-0 DELETE /v1/upstreams/app/registrations/* 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 PUT /v1/config 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 PUT /v1/config 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/revocations 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/tokens 201
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/upstreams/retired/endpoints/127.0.0.1:2/drain 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 PUT /v1/certificates/partner 200
+                        0.3.0             | node-0 POST /v1/revocations 200
+                  0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/maintenance/works/on 200
+                  0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/errors/*/mute 200
+                  0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/errors/*/comments 200
+                        0.3.0             | node-1 PUT /v1/config 200
+                        0.3.0             | node-1 DELETE /v1/revocations/* 200
+                        0.3.0             | node-0 POST /v1/revocations 200
+                        0.3.0             | node-0 POST /v1/tokens 201
+                        0.3.0             | node-1 POST /v1/revocations 200
+                        0.3.0             | node-1 POST /v1/tokens 201
+                        0.3.0             | node-2 POST /v1/revocations 200
+                        0.3.0             | node-2 POST /v1/tokens 201
+                                    0.5.0 | node-0 POST /v1/bans 200
+                              0.4.0 0.5.0 | node-0 PUT /v1/consumers/bob 201
+                              0.4.0 0.5.0 | node-0 POST /v1/consumers/bob/keys 201
+                              0.4.0 0.5.0 | node-0 PUT /v1/upstreams/app/registrations/* 200
+                              0.4.0 0.5.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
+                                    0.5.0 | node-0 PUT /portal/api/plan 200
+                                    0.5.0 | node-0 POST /portal/api/keys 201
+                                    0.5.0 | node-0 PUT /portal/api/plan 202
+                              0.4.0 0.5.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
+                              0.4.0 0.5.0 | node-0 DELETE /v1/upstreams/app/registrations/* 200
+                                    0.5.0 | node-0 POST /portal/api/team/invitations 201
+                                    0.5.0 | node-0 POST /portal/api/invitation/accept 200
+                                    0.5.0 | node-0 POST /portal/api/team/invitations 201
+                                    0.5.0 | node-0 POST /portal/api/invitation/accept 200
+                                    0.5.0 | node-0 DELETE /portal/api/team/members/* 200
+                                    0.5.0 | node-0 POST /portal/api/team/invitations 201
+                                    0.5.0 | node-0 PUT /v1/upstreams/regional/registrations/* 200
+                                    0.5.0 | node-0 PUT /v1/consumers/gina 201
+                                    0.5.0 | node-0 DELETE /v1/consumers/gina 200
             """;
-
-    private final Properties generated = new Properties();
 
     @TempDir
     private Path folder;
@@ -89,7 +93,7 @@ class ProcessStoredDataTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_3_0")
     void aNodeOpensAllThatAReleaseHasStored(PreviousRelease release) throws Exception {
-        try (StoredData data = open(release)) {
+        try (StoredData data = StoredData.open(folder, release)) {
             data.cluster.startAll();
             if (!release.isAtLeast(V0_4_0)) {
                 restartWithOnlyTheLog(data.cluster);
@@ -105,17 +109,72 @@ class ProcessStoredDataTest {
             }
             if (release.isAtLeast(V0_4_0)) {
                 assertCustomers(data);
+                assertRepeatedTopUp(data);
                 assertMoney(data);
                 assertIdempotency(data);
+                assertChecksums(data);
+            }
+            if (release.isAtLeast(V0_5_0)) {
+                assertBills(data);
+                assertTeam(data);
+                assertRegion(data);
+                assertFormerConsumer(data);
+                assertBans(data);
             }
             assertRestore(data, 0);
+            if (release.isAtLeast(V0_5_0)) {
+                assertSessionOfRegion(data);
+            }
+        }
+    }
+
+    /** Otherwise the test above would read all rows from the log. */
+    @Test
+    void theTablesOf050AreInFilesWithChecksums() throws IOException {
+        try (ZipFile zip = new ZipFile(StoredData.archive(V0_5_0).toFile())) {
+            assertThat(zip.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".sst")))
+                    .map(name -> name.replaceAll("node-0/log/tables/~?([a-z-]+).*", "$1"))
+                    .contains("consumers", "quota", "policy-sums", "policy-records", "archive-audit", "bills");
+        }
+    }
+
+    /** {@code ProcessBackupTest} restores a backup of 0.4.0. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "V0_[1-4]_0")
+    void aNewClusterRestoresTheBackupOfARelease(PreviousRelease release) throws Exception {
+        try (StoredData data = StoredData.empty(folder, release)) {
+            data.cluster.writeFiles("weir: 1\nlisteners: [{ name: public, address: '127.0.0.1:0' }]");
+            data.cluster.startAll();
+            Files.copy(StoredData.backup(release), folder.resolve("backup"));
+            Files.writeString(folder.resolve("passphrase"), StoredData.passphrase(release));
+
+            TestCli.run(
+                    data.cluster,
+                    folder,
+                    folder.resolve("admin-token"),
+                    0,
+                    "restore backup --yes --passphrase-file passphrase");
+
+            assertThat(data.request(0, "/text", "alice-key").body()).isEqualTo("two");
+            assertThat(revoked(data, 0)).containsExactly("mallory");
+            assertAccess(data, 0, List.of("ci"));
+            assertQuota(data, 0, 3);
+            assertCustomers(data);
+            if (release != V0_5_0) { // its backups lack the ids of top-ups
+                assertRepeatedTopUp(data);
+            }
+            assertMoney(data);
+            assertBills(data);
+            assertTeam(data);
+            assertFormerConsumer(data);
+            assertBans(data);
         }
     }
 
     @Test
     void theDifferentStoresOfThreeNodesAreMerged() throws Exception {
-        try (StoredData data = open(V0_3_0)) {
-            ProcessCluster cluster = data.cluster;
+        try (StoredData data = StoredData.open(folder, V0_3_0)) {
+            NodeCluster cluster = data.cluster;
             // With a fourth seed that never starts, the move waits for all three nodes.
             cluster.set("weir.cluster.seeds="
                     + Stream.concat(IntStream.range(0, 3).mapToObj(cluster::clusterPort), Ports.lasting(1).stream())
@@ -138,8 +197,8 @@ class ProcessStoredDataTest {
 
     @Test
     void aCrashDuringTheMoveLosesNothingAndALatecomerAddsItsOwn() throws Exception {
-        try (StoredData data = open(V0_3_0)) {
-            ProcessCluster cluster = data.cluster;
+        try (StoredData data = StoredData.open(folder, V0_3_0)) {
+            NodeCluster cluster = data.cluster;
             cluster.startUnready(0);
             cluster.startUnready(1);
             Await.until(() -> output(cluster, 2), () -> output(cluster, 2).contains("is moved into the log"));
@@ -173,37 +232,13 @@ class ProcessStoredDataTest {
         }
     }
 
-    private StoredData open(PreviousRelease release) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(StoredData.archive(release)))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = folder.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.copy(zip, file);
-                Files.setLastModifiedTime(file, FileTime.from(WRITTEN)); // a node takes the age of its data from it
-            }
-        }
-        try (Reader values = Files.newBufferedReader(folder.resolve(StoredData.GENERATED))) {
-            generated.load(values);
-        }
-        Path first = folder.resolve("node-0");
-        Map<Path, byte[]> before = DamageTrials.contents(first);
-        assertThat(DataFiles.verifyStopped(first)).isNotEmpty().allMatch(check -> check.status()
-                .equals(VerificationReport.OK));
-        assertThat(DamageTrials.contents(first)).containsExactlyEntriesOf(before);
-        return new StoredData(folder, release, WRITTEN.plus(Duration.ofMinutes(10)));
-    }
-
-    private String generated(String name) {
-        return Objects.requireNonNull(generated.getProperty(name), name);
-    }
-
-    private static String output(ProcessCluster cluster, int nodes) {
+    private static String output(NodeCluster cluster, int nodes) {
         return IntStream.range(0, nodes)
                 .mapToObj(node -> cluster.node(node).output())
                 .collect(Collectors.joining());
     }
 
-    private void restartWithOnlyTheLog(ProcessCluster cluster) throws IOException {
+    private void restartWithOnlyTheLog(NodeCluster cluster) throws IOException {
         Path data = folder.resolve("node-0");
         Await.until(cluster.node(0)::output, () -> Files.exists(DurableDataAge.mergedMarker(data)));
         cluster.node(0).kill();
@@ -251,7 +286,7 @@ class ProcessStoredDataTest {
         return rows(data.get(node, "/v1/revocations").path("revocations"), "value");
     }
 
-    private void assertAccess(StoredData data, int node, List<String> tokens) {
+    private static void assertAccess(StoredData data, int node, List<String> tokens) {
         assertThat(data.request(node, "/text", "mallory-key").status()).isEqualTo(401);
 
         assertThat(data.get(node, "/v1/tokens").path("tokens"))
@@ -260,9 +295,9 @@ class ProcessStoredDataTest {
                 .containsExactlyInAnyOrderElementsOf(
                         tokens.stream().map(name -> name + " viewer").toList());
         for (String name : tokens) {
-            assertThat(data.cluster.status(node, "/v1/routes", generated("token." + name)))
+            assertThat(data.cluster.status(node, "/v1/routes", data.generated("token." + name)))
                     .isEqualTo(200);
-            assertThat(data.cluster.status(node, "/v1/tokens", generated("token." + name)))
+            assertThat(data.cluster.status(node, "/v1/tokens", data.generated("token." + name)))
                     .isEqualTo(403);
         }
 
@@ -270,20 +305,23 @@ class ProcessStoredDataTest {
                 .filteredOn(upstream -> upstream.path("name").asText().equals("retired"))
                 .map(upstream -> row(upstream, "endpoints/0/draining"))
                 .containsExactly("true");
-        assertThat(row(data.get(node, "/v1/certificates/partner"), "sha256")).isEqualTo(generated("certificate"));
+        assertThat(row(data.get(node, "/v1/certificates/partner"), "sha256")).isEqualTo(data.generated("certificate"));
     }
 
     private static void assertAudit(StoredData data, PreviousRelease release) {
         List<String> expected = AUDIT.lines()
                 .filter(line -> line.substring(0, line.indexOf('|')).contains(release.version()))
                 .map(line -> line.substring(line.indexOf('|') + 1).strip())
+                .flatMap(entry ->
+                        Collections.nCopies(entry.contains("POST /v1/bans") ? StoredData.MANY_BANS + 1 : 1, entry)
+                                .stream())
                 .toList();
-        assertThat(rows(data.get(0, "/v1/audit").path("entries"), "node", "method", "resource", "outcome"))
+        assertThat(rows(data.get(0, "/v1/audit?limit=1000").path("entries"), "node", "method", "resource", "outcome"))
                 .map(entry -> entry.replaceAll("\\p{XDigit}{16,}|(?<=registrations/)\\S+", "*"))
                 .isEqualTo(expected);
     }
 
-    private void assertReports(StoredData data, int node, int requests) {
+    private static void assertReports(StoredData data, int node, int requests) {
         assertThat(rows(data.get(node, USAGE + "quota").path("rows"), "key/consumer", "figures/requests"))
                 .contains("alice " + requests);
         assertThat(row(data.get(node, USAGE + "broken"), "total/requests", "total/errors"))
@@ -297,7 +335,8 @@ class ProcessStoredDataTest {
                 .containsOnlyOnce("known");
 
         JsonNode alerts = data.get(node, "/v1/alerts").path("alerts");
-        assertThat(rows(alerts, "name", "state", "since")).containsExactly("broken firing " + generated("alert.since"));
+        assertThat(rows(alerts, "name", "state", "since"))
+                .containsExactly("broken firing " + data.generated("alert.since"));
         assertThat(rows(alerts.at("/0/notifications"), "status")).containsExactly("sent");
         assertThat(data.webhook.requests()).as("it is not sent again").isEmpty();
 
@@ -319,8 +358,8 @@ class ProcessStoredDataTest {
         assertThat(data.request(node, "/quota", "alice-key").problem()).isEqualTo("quota-exceeded");
     }
 
-    private void assertCustomers(StoredData data) throws GeneralSecurityException {
-        String carol = generated("consumer.carol");
+    private static void assertCustomers(StoredData data) throws GeneralSecurityException {
+        String carol = data.generated("consumer.carol");
         assertThat(rows(data.get(0, "/v1/consumers").path("consumers"), "name", "plan", "api-keys/0/name"))
                 .containsExactly("bob gold main", carol + " free laptop");
         assertThat(row(data.get(0, "/v1/consumers/bob"), "external-id", "metadata/seats"))
@@ -332,7 +371,7 @@ class ProcessStoredDataTest {
         assertThat(spent(data, 0, "@plan", "bob")).isEqualTo(4);
         assertThat(rows(data.get(0, USAGE + "sold").path("rows"), "key/consumer", "figures/requests"))
                 .containsExactly("bob 4", carol + " 2");
-        assertThat(data.request(0, "/sold", generated("key.bob")).status()).isEqualTo(200);
+        assertThat(data.request(0, "/sold", data.generated("key.bob")).status()).isEqualTo(200);
         assertThat(spent(data, 0, "@plan", "bob")).isEqualTo(5);
 
         assertThat(row(
@@ -345,40 +384,134 @@ class ProcessStoredDataTest {
                 .isEqualTo(carol + " carol@example.com free gold laptop");
         assertThat(rows(json(data.portal("GET", "usage", "").body()).path("quotas"), "policy", "used", "left"))
                 .containsExactly("@plan 2 1");
-        assertThat(data.request(0, "/sold", generated("key.carol")).status()).isEqualTo(200);
-        assertThat(data.request(0, "/sold", generated("key.carol")).problem()).isEqualTo("quota-exceeded");
+        assertThat(data.request(0, "/sold", data.generated("key.carol")).status())
+                .isEqualTo(200);
+        assertThat(data.request(0, "/sold", data.generated("key.carol")).problem())
+                .isEqualTo("quota-exceeded");
         data.admin(0, "POST", "/v1/sign-ups/" + carol + "/approve", "{\"plan\":\"gold\"}");
-        assertThat(data.request(0, "/sold", generated("key.carol")).status()).isEqualTo(200);
+        assertThat(data.request(0, "/sold", data.generated("key.carol")).status())
+                .isEqualTo(200);
     }
 
     private static String budget(StoredData data, String policy, String key) {
         return row(data.get(0, "/v1/budgets?policy=" + policy + "&key=" + key), "budgets/0/spent", "budgets/0/left");
     }
 
-    private void assertMoney(StoredData data) {
+    private static void assertRepeatedTopUp(StoredData data) {
+        data.admin(
+                0, "POST", "/v1/budgets/prepaid/top-ups", "{\"key\":\"bob\",\"amount\":\"25\",\"id\":\"payment-2\"}");
+        assertThat(budget(data, "prepaid", "bob")).as("a repeated top-up").isEqualTo("0.50 24.50");
+    }
+
+    private static void assertMoney(StoredData data) {
         assertThat(budget(data, "monthly", "alice")).isEqualTo("0.25 49.75");
         assertThat(budget(data, "monthly", "bob")).isEqualTo("0.50 49.50");
         assertThat(budget(data, "prepaid", "alice")).isEqualTo("0.25 9.75");
         assertThat(budget(data, "prepaid", "bob")).isEqualTo("0.50 24.50");
 
-        data.admin(
-                0, "POST", "/v1/budgets/prepaid/top-ups", "{\"key\":\"bob\",\"amount\":\"25\",\"id\":\"payment-2\"}");
-        assertThat(budget(data, "prepaid", "bob")).as("a repeated top-up").isEqualTo("0.50 24.50");
-
         data.registerBackend();
-        assertThat(data.complete("/prepaid", generated("key.bob")).status()).isEqualTo(200);
+        assertThat(data.complete("/prepaid", data.generated("key.bob")).status())
+                .isEqualTo(200);
         Await.until(() -> budget(data, "prepaid", "bob"), () -> budget(data, "prepaid", "bob")
                 .equals("0.75 24.25"));
     }
 
-    private void assertIdempotency(StoredData data) {
+    private static void assertIdempotency(StoredData data) {
         int forwarded = data.backend.requests().size();
-        for (String key : List.of("alice-key", generated("key.bob"))) {
+        for (String key : List.of("alice-key", data.generated("key.bob"))) {
             WireMessage replayed = data.pay(key, "order-1", "{}");
             assertThat(replayed.field("Idempotent-Replayed")).contains("true");
             assertThat(replayed.body()).isEqualTo(StoredData.RESPONSE);
             assertThat(data.pay(key, "order-1", "[]").problem()).isEqualTo("idempotency-key-reused");
         }
         assertThat(data.backend.requests()).hasSize(forwarded);
+    }
+
+    /** A table of 0.4.0 is one file, and one with checksums is a folder. */
+    private void assertChecksums(StoredData data) {
+        File tables = folder.resolve("node-0/log/tables").toFile();
+        Await.until(
+                () -> "all tables are converted",
+                () -> Objects.requireNonNull(tables.listFiles(File::isFile)).length == 0);
+        Await.until(() -> "checksums", () -> !data.cluster.get(0, "/v1/status").contains("tables without checksums"));
+        assertThat(row(data.get(0, "/v1/consumers/bob"), "external-id", "metadata/seats"))
+                .isEqualTo("cus_1 5");
+    }
+
+    /** The fee is 31 a month, and a unit costs 0.50. */
+    private static void assertBills(StoredData data) {
+        assertThat(rows(data.get(0, "/v1/bills").path("closed"), "month", "lineCount", "total"))
+                .containsExactly("2026-05 1 2.50");
+        JsonNode may = data.get(0, "/v1/bills/2026-05");
+        assertThat(row(may, "closedAt")).startsWith("2026-06-10T10:0");
+        String[] columns = {"consumer", "externalId", "plan", "days", "units", "amount"};
+        assertThat(rows(may.path("lines"), columns)).containsExactly("dave cus_2 metered 1 3 2.50");
+        assertThat(rows(data.get(0, "/v1/bills/2026-06").path("lines"), columns))
+                .contains("dave cus_2 metered 30 2 32.00")
+                .anyMatch(line -> line.startsWith("bob cus_1 gold 21 "));
+    }
+
+    private static void assertTeam(StoredData data) throws GeneralSecurityException {
+        String carol = data.generated("consumer.carol");
+        assertThat(rows(data.get(0, "/v1/sign-ups/" + carol + "/members").path("members"), "subject", "role"))
+                .containsExactly("carol owner", "erin member");
+        assertThat(accountOf(data, "erin")).isEqualTo(carol);
+        assertThat(accountOf(data, "frank")).as("a removed member").isNotEqualTo(carol);
+
+        String invitation = "{\"token\":\"" + data.generated("invitation") + "\"}";
+        assertThat(data.portalAs("hugo", "POST", "invitation/accept", invitation)
+                        .status())
+                .isEqualTo(200);
+        assertThat(accountOf(data, "hugo")).isEqualTo(carol);
+    }
+
+    private static String accountOf(StoredData data, String subject) throws GeneralSecurityException {
+        WireMessage response = data.portalAs(subject, "GET", "account", "");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return json(response.body()).path("consumer").asText();
+    }
+
+    private static void assertRegion(StoredData data) {
+        String endpoint = data.generated("endpoint");
+        assertThat(rows(data.get(0, "/v1/cluster").path("regions"), "name", "voters/0"))
+                .containsExactly("eu node-0");
+        assertThat(rows(
+                        data.get(0, "/v1/registrations").path("registrations"),
+                        "upstream",
+                        "address",
+                        "zone",
+                        "region"))
+                .contains("regional " + endpoint + " a eu");
+        assertThat(rows(
+                        data.get(0, "/v1/usage?from=2026-06-10&to=2026-06-11&by=region&route=regional")
+                                .path("rows"),
+                        "key/region",
+                        "figures/requests"))
+                .containsExactly("eu 1");
+    }
+
+    /** A request would go to a port that is no longer the test's. But a node that stops writes the sessions that it has read. */
+    private void assertSessionOfRegion(StoredData data) throws IOException {
+        Path file = folder.resolve("node-0/sessions-region");
+        Files.delete(file);
+        assertThat(data.cluster.node(0).terminate()).isZero();
+        assertThat(file).content(StandardCharsets.ISO_8859_1).contains(data.generated("endpoint"));
+    }
+
+    /** A new consumer would get a new identity, and start without counts. */
+    private static void assertFormerConsumer(StoredData data) {
+        data.admin(0, "PUT", "/v1/consumers/gina", StoredData.GINA);
+        assertThat(spent(data, 0, "month", "gina")).isEqualTo(1);
+    }
+
+    private static void assertBans(StoredData data) {
+        assertThat(rows(data.get(0, "/v1/bans?policy=networks").path("bans"), "client", "reason"))
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, StoredData.MANY_BANS)
+                        .mapToObj(i -> "203.0.113." + i + " scraping")
+                        .toList());
+        assertThat(rows(data.get(0, "/v1/bans?policy=abusers").path("bans"), "kind", "client", "times"))
+                .containsExactly("consumer scanner 1");
+        assertThat(data.request(0, "/guarded", "scanner-key").problem()).isEqualTo("banned");
+        assertThat(data.request(0, "/guarded", "alice-key").status()).isEqualTo(404);
     }
 }
