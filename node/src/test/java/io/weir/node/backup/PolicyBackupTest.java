@@ -57,6 +57,7 @@ class PolicyBackupTest {
             result(state.put("saved", "old", end));
             result(state.put("changed", "old", end));
             result(result(state.reserve("sum", 9, 10, end)).orElseThrow().settle(7));
+            assertThat(result(state.raise("balance", 25, end, "payment"))).isTrue();
             // Its node may give it back after the backup.
             result(state.reserve("sum", 2, 10, end));
             result(log.writeRows(put(spend, Row.counts(5, 1, 0, 0, 0, 0, 0, 9)), ClusterLog.TIMEOUT));
@@ -106,6 +107,9 @@ class PolicyBackupTest {
             }
             assertThat(result(records.claim("o", "last", KEY))).isInstanceOf(Claim.class);
             assertThat(result(records.claim("o", "too many", KEY))).isInstanceOf(ClusterRecords.Full.class);
+            assertThat(result(state.raise("balance", 25, end, "payment")))
+                    .as("a repeated top-up")
+                    .isFalse();
             assertThat(result(state.get("saved"))).contains("old");
             assertThat(result(state.get("changed"))).contains("new");
             assertThat(result(state.claim("later", end))).isFalse();

@@ -155,9 +155,12 @@ final class ClusterSums {
         return (plain ? row : row.put((byte) (count == SumLedger.Count.SETTLED ? 's' : 'a'))).array();
     }
 
-    /** Whether the row has what nodes have taken, with their credit and their reservations. */
+    /**
+     * Whether the row has what nodes have taken, with their credit and their reservations. The row that marks a {@link #raise} has a key
+     * of the same length, and the count 1. A sum of which exactly 1 is taken looks the same, so a restore can keep that one unit reserved.
+     */
     static boolean isTaken(Row row) {
-        return row.key().length == KEY_BYTES;
+        return row.key().length == KEY_BYTES && Row.count(row.value()) != 1;
     }
 
     static boolean isSettled(Row row) {
