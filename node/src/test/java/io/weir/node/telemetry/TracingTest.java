@@ -13,6 +13,7 @@ import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.NeedsFeature;
@@ -362,8 +363,8 @@ class TracingTest {
                     }
                 };
                 AutoCloseable telemetry = (AutoCloseable) loader.loadClass(Telemetry.class.getName())
-                        .getMethod("start", NodeSettings.class, String.class)
-                        .invoke(null, settings(), "1")) {
+                        .getMethod("start", NodeSettings.class, String.class, NodeClock.class, PeriodicWork.class)
+                        .invoke(null, settings(), "1", new TestClock(), new PeriodicWork())) {
             ((TrafficRecorder.Factory) telemetry).forLoop(0).exchangeEnded(new SampleExchange());
             telemetry.getClass().getMethod("metricsText", boolean.class).invoke(telemetry, false);
         }
