@@ -86,7 +86,7 @@ final class Summary {
                         .toList());
         int passed = rows.stream().mapToInt(row -> row.result().passed()).sum();
         System.out.printf("%n%d passed, %d failed, %d skipped%n", passed, failed.size(), skipped.size());
-        return failed.isEmpty() && passed + skipped.size() > 0;
+        return failed.isEmpty() && !rows.isEmpty();
     }
 
     private void printKind(Entry.Kind kind) {

@@ -59,14 +59,19 @@ final class Worker {
     private static ClassResult run(Launcher launcher, String name, List<String> excluded) throws IOException {
         long start = System.nanoTime();
         double cpu = cpuSeconds();
-        LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(selectors(name))
-                .filters(EngineFilter.includeEngines(name.endsWith("Spec") ? "scalatest" : "junit-jupiter"));
+        LauncherDiscoveryRequestBuilder request =
+                LauncherDiscoveryRequestBuilder.request().selectors(selectors(name));
+        if (!name.endsWith("Spec")) {
+            request.filters(EngineFilter.excludeEngines("scalatest")); // it would load Scala for nothing
+        }
         if (!excluded.isEmpty()) {
             request.filters(TagFilter.excludeTags(excluded));
         }
         Outcomes outcomes = new Outcomes(name.substring(name.lastIndexOf('.') + 1));
         launcher.execute(request.build(), outcomes);
+        if (outcomes.passed + outcomes.skipped.size() + outcomes.failed.size() == 0) {
+            outcomes.failed.add(name + ": no test has run");
+        }
         return new ClassResult(
                 name,
                 (System.nanoTime() - start) / 1e9,

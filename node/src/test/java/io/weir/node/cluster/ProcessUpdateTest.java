@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.support.RecordTexts;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.PreviousRelease;
@@ -30,11 +29,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Core and edge nodes are updated one after the other, under load and on their data directories. */
-@ExtendWith(ClusterSlot.class)
 @Tag("process")
 @NeedsFeature(MODELS)
 @Tag("slow")

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.KeepAliveClient;
+import io.weir.node.testkit.NodeCluster;
+import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +40,7 @@ class RolesEndToEndTest {
             """;
 
     @SuppressWarnings("NullAway.Init")
-    private EmbeddedCluster cluster;
+    private NodeCluster cluster;
 
     /** The successor of the first node. It depends on which of the others has joined first. */
     private int core;
@@ -48,12 +50,14 @@ class RolesEndToEndTest {
     @TempDir
     private Path folder;
 
+    /** Only a JVM of their own can have other results from DNS. */
     @Test
+    @Tag("process")
     void nodesBehindADiscoveryServiceGetTheirRolesToo() throws IOException {
         Path hosts = Files.writeString(
                 folder.resolve("hosts"),
                 "127.0.0.1 localhost\n127.0.0.1 weir.test\n127.0.0.2 weir.test\n127.0.0.3 weir.test\n");
-        try (EmbeddedCluster started = EmbeddedCluster.start(
+        try (NodeCluster started = ProcessCluster.start(
                 folder,
                 3,
                 DOCUMENT,
