@@ -138,7 +138,7 @@ class StoredDataTest {
         }
     }
 
-    /** {@code ProcessBackupTest} restores a backup of 0.4.0. */
+    /** {@code BackupEndToEndTest} restores a backup of 0.4.0. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "V0_[1-4]_0")
     void aNewClusterRestoresTheBackupOfARelease(PreviousRelease release) throws Exception {
