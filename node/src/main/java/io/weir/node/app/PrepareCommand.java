@@ -13,13 +13,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
 
 /**
@@ -30,6 +30,8 @@ final class PrepareCommand implements Callable<Integer> {
     /** At the lowest priority on a busy machine, the trial takes minutes. */
     private static final int LOOKS = 6000;
 
+    private static final int FIRST_PORT = 61_000;
+    private static final int MAX_PORT_TRIES = 1_000;
     private static final long LOOK_MILLIS = 100;
     private static final int READ_TIMEOUT_MILLIS = 60_000;
 
@@ -59,18 +61,27 @@ final class PrepareCommand implements Callable<Integer> {
         }
     }
 
-    /** In ascending order. */
+    /** In ascending order. They lie above those that Linux gives to connections, one of which could take them while the nodes start. */
     private static int[] freePorts(int count) throws IOException {
-        List<ServerSocket> held = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            held.add(new ServerSocket(0));
-        }
-        int[] ports =
-                held.stream().mapToInt(ServerSocket::getLocalPort).sorted().toArray();
-        for (ServerSocket socket : held) {
-            socket.close();
+        int[] ports = ThreadLocalRandom.current()
+                .ints(MAX_PORT_TRIES, FIRST_PORT, 1 << 16)
+                .distinct()
+                .filter(PrepareCommand::isFree)
+                .limit(count)
+                .sorted()
+                .toArray();
+        if (ports.length < count) {
+            throw new IOException("there are no " + count + " free ports from " + FIRST_PORT + " on");
         }
         return ports;
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     /** @param ports two each for listeners, the admin API and the cluster */
