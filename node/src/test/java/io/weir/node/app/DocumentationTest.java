@@ -203,6 +203,7 @@ class DocumentationTest {
             "kubernetes/src",
             "examples/plugin/src",
             "node/src",
+            "suite/src",
             "packaging",
             "docs"
         }) {
