@@ -205,7 +205,7 @@ final class TrafficScenario {
     }
 
     private static void awaitResponses(Hammer hammer, int count) {
-        int before = hammer.answers().size();
-        Await.until(() -> count + " more responses", () -> hammer.answers().size() >= before + count);
+        int before = hammer.count();
+        Await.until(() -> count + " more responses", () -> hammer.count() >= before + count);
     }
 }

@@ -16,7 +16,7 @@ final class ForkLock {
     }
 
     /** Closing the file releases its lock. */
-    static FileChannel open(String name) {
+    private static FileChannel open(String name) {
         try {
             return FileChannel.open(
                     Files.createDirectories(Path.of("target")).resolve(name + ".lock"),

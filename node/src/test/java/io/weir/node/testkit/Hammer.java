@@ -91,6 +91,10 @@ public final class Hammer implements AutoCloseable {
         return answers.stream().flatMap(own -> List.copyOf(own).stream()).toList();
     }
 
+    public int count() {
+        return answers.stream().mapToInt(List::size).sum();
+    }
+
     /** Requests and connections that failed. */
     public List<Failure> failures() {
         return List.copyOf(failures);

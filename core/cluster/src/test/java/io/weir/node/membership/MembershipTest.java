@@ -17,6 +17,7 @@ import io.weir.node.cluster.Services;
 import io.weir.node.internals.Library;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.testkit.Logged;
+import io.weir.node.testkit.Ports;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -405,10 +406,8 @@ class MembershipTest {
                 Cluster.get(membership.system()).selfMember().address().port().get();
     }
 
-    static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            return socket.getLocalPort();
-        }
+    static int freePort() {
+        return Ports.lasting(1).get(0);
     }
 
     private NodeSettings settings(String name, Profile profile, int port, List<HostPort> seeds) {

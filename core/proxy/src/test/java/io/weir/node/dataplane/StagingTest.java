@@ -7,6 +7,7 @@ import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
+import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.StagingException;
@@ -98,10 +99,8 @@ final class StagingTest {
         }
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    private static int freePort() {
+        return Ports.lasting(1).get(0);
     }
 
     @EveryTransport
