@@ -377,6 +377,17 @@ class CheckerTest {
     }
 
     @Test
+    void withoutTimesAnEdgeNodeMayBeTooSlowToReplaceItsHome() {
+        Event first = request(1, C3, Route.SESSION, 200, "a");
+        Event frozen = fault(2, Kind.FREEZE.of(C1));
+        Event isolated = new Event.Isolated(1_500, 5_800, E1);
+
+        assertThat(unsafe(first, frozen, isolated, session(6, "b"))).isEmpty();
+        assertThat(unsafe(first, frozen, session(6, "b"))).containsExactly(Promise.SESSIONS);
+        assertThat(broken(first, frozen, isolated, session(6, "b"))).containsExactly(Promise.SESSIONS);
+    }
+
+    @Test
     void withoutTimesASlowChoiceExplainsOneMoveOfASession() {
         Event slow = new Request(0, 2_000, 0, E1, Route.SESSION, "k", 200, "a");
         Event lessSlow = new Request(0, 500, 0, E1, Route.SESSION, "k", 200, "a");

@@ -41,6 +41,14 @@ sealed interface Event {
         }
     }
 
+    /** A node has reported that it heard no majority within this period. */
+    record Isolated(long at, long end, Host host) implements Event {
+        @Override
+        public String toString() {
+            return host + " heard no majority " + took(at, end);
+        }
+    }
+
     /**
      * The run has seen that the cluster has recovered. Within this period it accepted a change, and each node was ready, had all members,
      * served a request, and had all changes that were acknowledged before.

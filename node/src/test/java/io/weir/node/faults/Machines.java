@@ -194,7 +194,11 @@ final class Machines implements AutoCloseable {
         logs.forEach((host, log) -> log.next().forEach(pause -> {
             long logged = Duration.between(history.start, pause.logged()).toMillis();
             long earliestEnd = Math.max(Math.min(logged, previous), previous - MAX_LOG_DELAY_MILLIS);
-            history.add(new Paused(earliestEnd - pause.length().toMillis(), history.end(), host));
+            long at = earliestEnd - pause.length().toMillis();
+            history.add(
+                    pause.isolated()
+                            ? new Event.Isolated(at, history.end(), host)
+                            : new Paused(at, history.end(), host));
         }));
     }
 

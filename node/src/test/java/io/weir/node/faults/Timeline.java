@@ -2,6 +2,7 @@ package io.weir.node.faults;
 
 import io.weir.node.faults.Event.Agreed;
 import io.weir.node.faults.Event.Injected;
+import io.weir.node.faults.Event.Isolated;
 import io.weir.node.faults.Event.Listening;
 import io.weir.node.faults.Event.Paused;
 import io.weir.node.faults.Event.Ready;
@@ -157,7 +158,9 @@ final class Timeline {
         }
         history.all(Paused.class).forEach(this::addPause);
         if (!timed) {
-            silences(history.all(Status.class)).forEach(this::addPause);
+            Stream.concat(silences(history.all(Status.class)).stream(), isolations(history.all(Isolated.class)))
+                    .toList()
+                    .forEach(this::addPause);
         }
         faults.sort(Comparator.comparingLong(Injected::at));
     }
@@ -227,6 +230,13 @@ final class Timeline {
             }
         }
         return found;
+    }
+
+    /** A node that no fault has cut off can be too slow to keep its majority, such as an edge node whose home has failed. */
+    private Stream<Paused> isolations(List<Isolated> reports) {
+        return reports.stream()
+                .filter(report -> onMajoritySide(report.host(), report.end(), report.end()))
+                .map(report -> new Paused(report.at(), report.end(), report.host()));
     }
 
     /**

@@ -16,6 +16,7 @@ import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -189,6 +190,7 @@ class ProcessPartitionTest {
             Await.sleep(Scale.of(0, 20_000));
             awaitUse("with 40 ms between the zones");
             network.heal();
+            readPauses(Set.of());
             double extra = extraShares(Set.of());
             SHARED.forEach(path -> assertWithin(path, begun, System.nanoTime(), extra));
         }
@@ -277,6 +279,7 @@ class ProcessPartitionTest {
         /** In a lasting partition, each node without a majority may add its share. */
         private void judgeShares(long cut, Set<Integer> isolated) {
             long now = System.nanoTime();
+            readPauses(isolated);
             for (String path : SHARED) {
                 assertWithin(path, cut - SECOND / 2, cut + SHARES_RESERVED, extraShares(Set.of()));
                 assertWithin(path, cut, now, extraShares(isolated));
@@ -286,11 +289,18 @@ class ProcessPartitionTest {
             paused.clear();
         }
 
+        /** A node that was not cut off counts as paused too if it has lost the majority. */
+        private void readPauses(Set<Integer> isolated) {
+            for (int node = 0; node < NODES && !TIMED; node++) {
+                boolean wasCutOff = isolated.contains(node);
+                if (logs.get(node).next().stream().anyMatch(pause -> !(pause.isolated() && wasCutOff))) {
+                    paused.add(node);
+                }
+            }
+        }
+
         /** As a part of the limit. */
         private double extraShares(Set<Integer> isolated) {
-            IntStream.range(0, NODES)
-                    .filter(node -> !TIMED && !logs.get(node).next().isEmpty())
-                    .forEach(paused::add);
             return Stream.of(isolated, paused, pausedEarlier)
                             .flatMap(Set::stream)
                             .distinct()
@@ -325,7 +335,9 @@ class ProcessPartitionTest {
         }
 
         private void awaitMembers(int count) {
-            Await.until(() -> count + " reachable members", () -> json(cluster.get(0, "/v1/cluster"))
+            Await.until(() -> count + " reachable members", () -> json(onceOpen(
+                                    () -> cluster.send(0, "GET", "/v1/cluster", ""))
+                            .body())
                     .path("members")
                     .findValuesAsText("reachable")
                     .equals(Collections.nCopies(count, "true")));
@@ -335,8 +347,21 @@ class ProcessPartitionTest {
         private List<String> change(String body) {
             return missing(Await.result(
                     HttpResponse::body,
-                    () -> cluster.tryPut(0, document(load, body)),
+                    () -> onceOpen(() -> cluster.tryPut(0, document(load, body))),
                     response -> response.statusCode() == 200));
+        }
+
+        /** A node that was paused for long joins again, and its admin API is closed meanwhile. */
+        private HttpResponse<String> onceOpen(Supplier<HttpResponse<String>> request) {
+            try {
+                return request.get();
+            } catch (UncheckedIOException e) {
+                if (TIMED) {
+                    throw e;
+                }
+                cluster.awaitReady(0);
+                return request.get();
+            }
         }
 
         private static List<String> missing(HttpResponse<String> response) {

@@ -11,12 +11,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Follows the log of a node for the pauses that it reports. Unlike a metric, the log survives a crash and a removal. One thread. */
+/** Follows the log of a node for the pauses and the isolation that it reports. Unlike a metric, the log survives a crash and a removal. One thread. */
 public final class PauseReports {
-    private static final Pattern REPORT = Pattern.compile("(\\S+Z) WARN .*this node was paused for (\\d+) ms");
+    private static final Pattern REPORT = Pattern.compile("(\\S+Z) WARN .*(?:this node was paused for (\\d+) ms"
+            + "|cannot reach a majority of the cluster|no majority of the core nodes replies)");
 
-    /** @param logged by the node's wall clock, shortly after the pause */
-    public record Pause(Instant logged, Duration length) {}
+    /** A node counts itself as isolated after this time without a majority. */
+    private static final Duration ISOLATED_AFTER = Duration.ofSeconds(4);
+
+    /**
+     * @param logged by the node's wall clock, shortly after the pause
+     * @param isolated the node has run, but has heard no majority
+     */
+    public record Pause(Instant logged, Duration length, boolean isolated) {}
 
     private final Path log;
     private long position;
@@ -34,8 +41,12 @@ public final class PauseReports {
             position += wholeLines.length();
             return REPORT.matcher(wholeLines)
                     .results()
-                    .map(line ->
-                            new Pause(Instant.parse(line.group(1)), Duration.ofMillis(Long.parseLong(line.group(2)))))
+                    .map(line -> line.group(2) == null
+                            ? new Pause(Instant.parse(line.group(1)), ISOLATED_AFTER, true)
+                            : new Pause(
+                                    Instant.parse(line.group(1)),
+                                    Duration.ofMillis(Long.parseLong(line.group(2))),
+                                    false))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
