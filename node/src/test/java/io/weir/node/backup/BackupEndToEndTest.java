@@ -19,6 +19,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -103,12 +105,19 @@ class BackupEndToEndTest {
                 // The queue has passed the saved event.
                 second.send(0, "PUT", "/v1/consumers/later", "application/json", "{}");
                 Await.until(() -> "the later event", () -> !accepted.isEmpty());
+                Instant beforeRestore = Instant.now().truncatedTo(ChronoUnit.SECONDS);
                 weir(second, 0, "restore --yes " + file);
 
                 Await.until(() -> "the saved event", () -> accepted.toString().contains("waiting"));
                 assertThat(second.get(0, "/v1/consumer-events")).contains("waiting", "later");
                 String own = awaitBackup(second);
                 assertThat(new FolderStore(saved).list("")).hasSize(2);
+                // So small a restore is usually over before a backup could begin, even without the pause.
+                assertThat(Instant.parse(json(second, "/v1/backups")
+                                .at("/backups/0/last")
+                                .asText()))
+                        .as("the restore has paused the schedule")
+                        .isAfterOrEqualTo(beforeRestore.plus(ScheduledBackups.PAUSE));
                 assertThat(weir(second, 0, "restore --dry-run " + own))
                         .as("the schedule has waited for the end of the restore")
                         .doesNotContain("stored consumer");
