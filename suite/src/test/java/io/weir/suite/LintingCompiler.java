@@ -29,6 +29,11 @@ import javax.tools.ToolProvider;
  */
 final class LintingCompiler {
     private static final Path FLAGS = Path.of(".mvn/lint.args");
+    private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
+
+    /** A manager reads the index of each jar only once. It is not thread-safe. */
+    private static final ThreadLocal<StandardJavaFileManager> MANAGERS =
+            ThreadLocal.withInitial(() -> JAVAC.getStandardFileManager(null, null, StandardCharsets.UTF_8));
 
     /** By the folder of their classes. */
     private final Map<Path, Sources> all = new LinkedHashMap<>();
@@ -146,14 +151,12 @@ final class LintingCompiler {
         options.addAll(List.of(
                 "-cp",
                 sources.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator))));
-        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         StringWriter findings = new StringWriter();
-        try (StandardJavaFileManager manager = javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-            if (!javac.getTask(findings, manager, null, options, null, manager.getJavaFileObjectsFromPaths(files))
-                    .call()) {
-                System.err.print(findings);
-                throw new IllegalStateException(sources.folder() + " has errors or warnings");
-            }
+        StandardJavaFileManager manager = MANAGERS.get();
+        if (!JAVAC.getTask(findings, manager, null, options, null, manager.getJavaFileObjectsFromPaths(files))
+                .call()) {
+            System.err.print(findings);
+            throw new IllegalStateException(sources.folder() + " has errors or warnings");
         }
     }
 
