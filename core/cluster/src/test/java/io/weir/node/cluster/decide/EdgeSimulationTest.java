@@ -1,6 +1,5 @@
 package io.weir.node.cluster.decide;
 
-import org.junit.jupiter.api.Tag;
 import static io.weir.node.cluster.decide.EdgeWorld.MS;
 import static io.weir.node.cluster.decide.EdgeWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

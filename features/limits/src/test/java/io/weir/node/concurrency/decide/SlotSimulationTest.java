@@ -1,6 +1,5 @@
 package io.weir.node.concurrency.decide;
 
-import org.junit.jupiter.api.Tag;
 import static io.weir.config.model.Importance.CRITICAL;
 import static io.weir.config.model.Importance.LOW;
 import static io.weir.config.model.Importance.NORMAL;
@@ -15,6 +14,7 @@ import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

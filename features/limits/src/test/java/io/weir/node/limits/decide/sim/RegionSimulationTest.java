@@ -1,6 +1,5 @@
 package io.weir.node.limits.decide.sim;
 
-import org.junit.jupiter.api.Tag;
 import static io.weir.node.limits.decide.sim.Setting.MS;
 import static io.weir.node.limits.decide.sim.Setting.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
