@@ -8,6 +8,9 @@ import java.util.stream.Collectors;
 
 /** Walks the tree of {@link Field}. */
 public final class KnownFields {
+    /** Exploring them takes seconds, so the tests of a JVM share the result. */
+    private static final List<Field> PLACES = explore();
+
     private KnownFields() {}
 
     /** Every field with a fixed path, by its present name, such as {@code upstreams[].timeouts.connect}. */
@@ -20,9 +23,13 @@ public final class KnownFields {
 
     /** The same with the items of lists, and with the values under free keys. */
     static List<Field> places() {
+        return PLACES;
+    }
+
+    private static List<Field> explore() {
         List<Field> places = new ArrayList<>();
         Field.root().fields().forEach(field -> visit(field, places));
-        return places;
+        return List.copyOf(places);
     }
 
     private static void visit(Field field, List<Field> places) {

@@ -77,12 +77,19 @@ public final class Idleness {
         }
     }
 
-    /** Without {@code /proc}, the JVM always counts as idle. */
+    /** Its children count too, because the engines of the firewall are processes. Without {@code /proc}, it always counts as idle. */
     private static boolean isIdle(String self) {
-        String[] threads = THREADS.list();
+        return isIdle(THREADS, self)
+                && ProcessHandle.current()
+                        .children()
+                        .allMatch(child -> isIdle(new File("/proc/" + child.pid() + "/task"), self));
+    }
+
+    private static boolean isIdle(File process, String self) {
+        String[] threads = process.list();
         byte[] stat = new byte[48];
         for (int i = 0; threads != null && i < threads.length; i++) {
-            if (!threads[i].equals(self) && isBusy(threads[i], stat)) {
+            if (!threads[i].equals(self) && isBusy(new File(process, threads[i] + "/stat"), stat)) {
                 return false;
             }
         }
@@ -90,8 +97,8 @@ public final class Idleness {
     }
 
     /** The file begins with {@code PID (NAME) STATE}. */
-    private static boolean isBusy(String thread, byte[] stat) {
-        try (FileInputStream file = new FileInputStream(new File(THREADS, thread + "/stat"))) {
+    private static boolean isBusy(File thread, byte[] stat) {
+        try (FileInputStream file = new FileInputStream(thread)) {
             for (int at = file.read(stat) - 3; at >= 0; at--) {
                 if (stat[at] == ')') {
                     return stat[at + 2] == 'R' || stat[at + 2] == 'D';
