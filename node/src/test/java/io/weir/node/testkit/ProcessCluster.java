@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes as real processes, for tests whose subject is the process: signals, its heap, its network, or another release. */
@@ -97,9 +96,12 @@ public final class ProcessCluster extends NodeCluster {
             wrapper.add("env");
             variables.forEach((name, value) -> wrapper.add(name + "=" + value));
         }
-        // A process has the system's clock. The test's own setting comes later, and takes precedence.
-        List<String> arguments = Stream.concat(Stream.of("node", "--set", CONFIRM_WITHIN + "=4s"), options.stream())
-                .toList();
+        // A process has the system's clock. The test's own settings come later, and take precedence.
+        List<String> arguments = new ArrayList<>(List.of("node", "--set", CONFIRM_WITHIN + "=4s"));
+        if (network == null) { // across broken links, tests wait for changes to fail
+            arguments.addAll(List.of("--set", "pekko.cluster.distributed-data.weir.decide-within=40s"));
+        }
+        arguments.addAll(options);
         String release = releases.get(node);
         return release == null
                 ? JvmChild.start(wrapper, "node", log, arguments)

@@ -84,6 +84,8 @@ public final class ClusterLog implements Extension {
     /** How long members may take to confirm a change. */
     private final Duration confirmWithin;
 
+    private final Duration decideWithin;
+
     private final AtomicInteger absences = new AtomicInteger();
 
     /** Set before {@link #get} returns. */
@@ -141,6 +143,7 @@ public final class ClusterLog implements Extension {
 
     private ClusterLog(ActorSystem<?> system, NodeScope scope) {
         this.scope = scope;
+        decideWithin = system.settings().config().getDuration("pekko.cluster.distributed-data.weir.decide-within");
         confirmWithin = system.settings().config().getDuration("pekko.cluster.distributed-data.weir.confirm-within");
         mailbox = scope.mailbox("weir-log-client");
         Path folder = Path.of(system.settings().config().getString(ControlPlaneConfig.TABLES));
@@ -418,6 +421,11 @@ public final class ClusterLog implements Extension {
     /** Whether this node has all that was acknowledged before it last started, was paused or was isolated. */
     public boolean caughtUp() {
         return covered == absences.get();
+    }
+
+    /** The time to decide a small change of the configuration. */
+    public Duration decideWithin() {
+        return decideWithin;
     }
 
     /** This node's clock, which also watches the timeouts of the log. */

@@ -39,9 +39,6 @@ import java.util.stream.Stream;
 final class ConfigProposer {
     static final int MAX_QUEUED = 16;
 
-    /** Time allowed to decide a change. The proposer gets a reply at most {@link #REPLY_GRACE} later. */
-    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(4);
-
     /** Of one change, and of another one for which it may wait. */
     private static final int ROUND_TRIPS = 16;
 
@@ -53,6 +50,7 @@ final class ConfigProposer {
 
     private static final int MAX_SOURCES = 3;
     private static final int MAX_OPERATIONS = 1_500;
+    /** The proposer gets a reply at most this long after the time to decide. */
     private static final Duration REPLY_GRACE = Duration.ofMillis(800);
     /** Others wait this long for a node that redoes a stale change, or a faster node could overtake it for ever. */
     private static final Duration REDO = Duration.ofSeconds(2);
@@ -160,7 +158,7 @@ final class ConfigProposer {
             hash = Sha256.hex(text);
             // Nodes must parse, compile and store the configuration.
             timeout = log.roundTrips()
-                    .extend(DECISION_TIMEOUT, ROUND_TRIPS)
+                    .extend(log.decideWithin(), ROUND_TRIPS)
                     .plus(PATIENCE_PER_SOURCE.multipliedBy(
                             newSources(proposal.configuration().document())))
                     .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
