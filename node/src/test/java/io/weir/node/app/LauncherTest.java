@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -381,11 +379,11 @@ class LauncherTest {
 
     @Test
     void aNodesFlagsOpenWhatTheTestsOpen() throws IOException {
-        Matcher opens = Pattern.compile("<weir\\.jvm\\.opens>(.*)</weir\\.jvm\\.opens>")
-                .matcher(Files.readString(ROOT.resolve("pom.xml")));
-        assertThat(opens.find()).isTrue();
-        assertThat(Files.readString(Path.of("src/main/dist/jvm/node.args")))
-                .contains(opens.group(1).strip().split(" "));
+        List<String> opens = Files.readAllLines(ROOT.resolve(".mvn/test-jvm.args")).stream()
+                .filter(line -> line.startsWith("--add-opens"))
+                .toList();
+        assertThat(opens).isNotEmpty();
+        assertThat(Files.readAllLines(Path.of("src/main/dist/jvm/node.args"))).containsAll(opens);
     }
 
     /** A folder like an unpacked archive, without the jars; its launcher. */
