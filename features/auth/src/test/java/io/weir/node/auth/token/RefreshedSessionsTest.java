@@ -45,6 +45,10 @@ class RefreshedSessionsTest {
     private ReplayDetector replays = new LocalReplays();
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
     private final TestBrowser browser = new TestBrowser();
+
+    /** Only the test moves the wall clock. The mark of a refresh changes every 30 s, which could happen between two requests. */
+    private final long startSeconds = System.currentTimeMillis() / 1_000;
+
     private final AtomicLong ahead = new AtomicLong();
 
     @AfterEach
@@ -77,7 +81,7 @@ class RefreshedSessionsTest {
 
             @Override
             public long seconds() {
-                return System.currentTimeMillis() / 1_000 + ahead.get();
+                return startSeconds + ahead.get();
             }
         };
         return TestGateway.start(
