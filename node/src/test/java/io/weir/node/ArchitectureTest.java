@@ -18,9 +18,11 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.weir.policy.api.Filter;
+import org.junit.jupiter.api.Tag;
 
 /** The rules of {@code docs/dev/architecture.md} that the dependencies between modules do not express. */
 @AnalyzeClasses(packages = "io.weir", importOptions = ArchitectureTest.MainClasses.class)
+@Tag("slow")
 final class ArchitectureTest {
     private static final String NODE = "io.weir.node.";
     private static final String STATE = NODE + "state..";

@@ -24,17 +24,9 @@ final class Backlog {
         waiting = new ArrayList<>(classes.stream().sorted(ORDER).toList());
     }
 
-    /**
-     * Empty if nothing is left that the worker may begin now. Those that are still running take the rest.
-     *
-     * @param computes whether the worker has the optimizing compiler, and prefers the classes that gain from it
-     */
-    synchronized Optional<Entry> take(boolean computes) {
-        List<Entry> possible = waiting.stream().filter(this::mayBegin).toList();
-        Optional<Entry> next = possible.stream()
-                .filter(entry -> entry.computes() == computes)
-                .findFirst()
-                .or(() -> possible.stream().reduce((earlier, shorter) -> shorter));
+    /** Empty if nothing is left that may begin now. The workers that are still running take the rest. */
+    synchronized Optional<Entry> take() {
+        Optional<Entry> next = waiting.stream().filter(this::mayBegin).findFirst();
         next.ifPresent(waiting::remove);
         next.ifPresent(running::add);
         return next;

@@ -12,25 +12,24 @@ class BacklogTest {
     }
 
     @Test
-    void slowClassesBeginFirstAndUnitTestsGoToTheWorkerThatComputes() {
+    void slowClassesBeginFirstAndThenThoseThatStartTheMost() {
         Backlog backlog = new Backlog(List.of(
                 entry("unit"), entry("wire", "wire"), entry("cluster", "cluster"), entry("slow", "wire", "slow")));
 
-        assertThat(backlog.take(true).map(Entry::name)).contains("unit");
-        assertThat(backlog.take(false).map(Entry::name)).contains("slow");
-        assertThat(backlog.take(true).map(Entry::name)).contains("wire");
-        assertThat(backlog.take(false).map(Entry::name)).contains("cluster");
-        assertThat(backlog.take(false)).isEmpty();
+        for (String name : List.of("slow", "cluster", "wire", "unit")) {
+            assertThat(backlog.take().map(Entry::name)).contains(name);
+        }
+        assertThat(backlog.take()).isEmpty();
     }
 
     @Test
     void aThirdClassWithProcessesWaitsForOneOfTheOthers() {
         Backlog backlog = new Backlog(List.of(entry("a", "process"), entry("b", "process"), entry("c", "process")));
-        Entry first = backlog.take(false).orElseThrow();
-        assertThat(backlog.take(false)).isPresent();
+        Entry first = backlog.take().orElseThrow();
+        assertThat(backlog.take()).isPresent();
 
-        assertThat(backlog.take(false)).isEmpty();
+        assertThat(backlog.take()).isEmpty();
         backlog.finish(first);
-        assertThat(backlog.take(false).map(Entry::name)).contains("c");
+        assertThat(backlog.take().map(Entry::name)).contains("c");
     }
 }

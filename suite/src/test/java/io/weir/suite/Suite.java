@@ -49,7 +49,7 @@ final class Suite {
                 1, Math.min(MAX_WORKERS, Integer.getInteger("weir.test.workers", classes.size() / CLASSES_PER_WORKER)));
         List<WorkerProcess> workers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            workers.add(new WorkerProcess(i == 0 && count > 2, reports, excluded));
+            workers.add(new WorkerProcess(reports, excluded));
         }
         Suite suite = new Suite(classes, !excluded.contains(Entry.Kind.PROCESS.toString()));
         suite.run(workers);
@@ -76,9 +76,7 @@ final class Suite {
 
     private void work(WorkerProcess worker) {
         try (worker) {
-            for (Optional<Entry> next = backlog.take(worker.computes);
-                    next.isPresent();
-                    next = backlog.take(worker.computes)) {
+            for (Optional<Entry> next = backlog.take(); next.isPresent(); next = backlog.take()) {
                 try {
                     summary.add(next.get(), worker.run(next.get().name()), worker);
                 } finally {

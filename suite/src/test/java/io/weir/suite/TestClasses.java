@@ -37,11 +37,6 @@ final class TestClasses {
                     .reduce(Kind.UNIT, (cheaper, dearer) -> dearer);
         }
 
-        /** Without the optimizing compiler, simulations take several times as long, and cryptography ten times. */
-        boolean computes() {
-            return kind() == Kind.UNIT || tags.contains("computes");
-        }
-
         boolean isSlow() {
             return tags.contains("slow");
         }

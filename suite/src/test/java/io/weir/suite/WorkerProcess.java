@@ -14,20 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link Worker} as the suite sees it. It starts with the first class, and again after a class has ended its JVM. */
 final class WorkerProcess implements AutoCloseable {
-    /** Whether it has the optimizing compiler, which only pays for simulations and in a long run. */
-    final boolean computes;
-
     private final ProcessBuilder command;
     private volatile @Nullable Process process;
 
     /** Its JVM also gets the flags of this one. */
-    WorkerProcess(boolean computes, Path reports, List<String> excludedTags) {
-        this.computes = computes;
+    WorkerProcess(Path reports, List<String> excludedTags) {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         words.addAll(List.of("-Xms1g", "-Xmn500m", "-Xmx2g"));
-        if (computes || Boolean.getBoolean("weir.long")) {
+        if (Boolean.getBoolean("weir.long")) {
             words.add("-XX:TieredStopAtLevel=4");
         }
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), Worker.class.getName(), reports.toString()));

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
-@Tag("computes")
 @Tag("slow")
 class BackupEndToEndTest {
     private static final String DOCUMENT =

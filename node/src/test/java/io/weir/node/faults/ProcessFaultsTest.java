@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link ProcessFaults} has the steps. */
 @Tag("process")
+@Tag("slow")
 @NeedsFeature(MODELS)
 class ProcessFaultsTest {
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 @Tag("process")
+@Tag("slow")
 class ProcessPartitionTest {
 
     @Test

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The order of filters is a matter of security: it does not depend on the order in the configuration. */
@@ -89,6 +90,7 @@ class FilterOrderTest {
             """;
 
     @Test
+    @Tag("process") // compiling the firewall starts its engine
     @NeedsFeature(MODELS)
     void aRouteWithEveryPolicy() {
         GatewayConfig read = read(EVERY_POLICY);

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
-@Tag("computes")
 @Tag("slow")
 class SigningKeysTest {
     private static final TokenEndpoint ENDPOINT = new TokenEndpoint(

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three gateways of one cluster, and one who sends what she has overheard to all of them. */
 @Tag("cluster")
-@Tag("computes")
 @Tag("slow")
 final class SignedRequestsOverTheClusterTest {
     private static final RequestSigner SIGNER = Signers.of(SignatureAlgorithm.ED25519);
