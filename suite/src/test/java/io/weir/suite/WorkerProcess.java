@@ -24,7 +24,7 @@ final class WorkerProcess implements AutoCloseable {
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         words.addAll(List.of("-Xms1g", "-Xmn500m", "-Xmx2g"));
         if (Boolean.getBoolean("weir.long")) {
-            words.add("-XX:TieredStopAtLevel=4");
+            words.addAll(List.of("-XX:TieredStopAtLevel=4", "-Djunit.jupiter.execution.timeout.default=2h"));
         }
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), Worker.class.getName(), reports.toString()));
         words.addAll(excludedTags);

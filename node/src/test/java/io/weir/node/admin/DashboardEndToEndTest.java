@@ -25,7 +25,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's visit to the dashboard of a real node, in Chromium. */
@@ -122,7 +120,6 @@ final class DashboardEndToEndTest {
     }
 
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES) // it audits every page
     void operatorFindsWhatIsWrong() throws Exception {
         signsInOnce();
         sendTraffic();

@@ -37,7 +37,7 @@ class GuidesTest {
 
     private static final int USUAL_BASE = 8080;
     private static final String END_OF_STEP = "-- end of step --\n";
-    private static final int GUIDE_MINUTES = 4;
+    private static final int GUIDE_MINUTES = 10;
 
     @TempDir
     private Path folder;

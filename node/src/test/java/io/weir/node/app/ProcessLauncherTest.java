@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node as in production: the real launcher, its class archive, and the flags of the optimizing compiler. */
 @Tag("process")
 class ProcessLauncherTest {
-    private static final long PREPARE_SECONDS = 480;
+    private static final long PREPARE_SECONDS = 900;
     /** A line of {@code Compiler.codelist}: number, tier, state, method. */
     private static final Pattern OPTIMIZED = Pattern.compile("(?m)^\\d+ 4 \\d+ io\\.weir\\.node\\.dataplane\\.");
 

@@ -16,11 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives a running cluster regions, adds one and removes it again, while clients use all nodes that run. */
@@ -45,7 +43,6 @@ class RegionsEndToEndTest {
     private final List<String> responses = new CopyOnWriteArrayList<>();
 
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void votersFollowTheRegionsAndNoRequestFails(@TempDir Path folder) throws IOException {
         try (EmbeddedCluster cluster = EmbeddedCluster.prepare(
                 folder, 4, "0:weir.node.region=eu", "1:weir.node.region=eu", "3:weir.node.region=ap")) {

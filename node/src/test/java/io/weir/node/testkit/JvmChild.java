@@ -15,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A real process of Weir, from the classes under test and with the flags that the launcher gives it. */
 public final class JvmChild implements TestNode {
-    private static final long GRACE_SECONDS = 60;
-
     private final Process process;
     private final Path log;
     private final CompletableFuture<Void> cleanedUp;
@@ -183,7 +181,7 @@ public final class JvmChild implements TestNode {
 
     @Override
     public int awaitEnd() {
-        return awaitEnd(GRACE_SECONDS);
+        return awaitEnd(Await.SECONDS);
     }
 
     public int awaitEnd(long seconds) {

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * nothing to do} for a while. So a node that works always replies in time, and the wait for one that is gone still ends.
  */
 public final class TestClock implements NodeClock {
-    /** Longer than a test may take. */
+    /** Longer than a test waits for anything. */
     public static final Duration OUT_OF_REACH = Duration.ofMinutes(10);
 
     private static final long POLL_MILLIS = 20;
