@@ -15,6 +15,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
@@ -100,18 +101,22 @@ public final class AdminClient implements AutoCloseable {
     }
 
     public HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-        return CLIENT.send(
+        CompletableFuture<Stream<String>> endless = new CompletableFuture<>();
+        HttpResponse<String> response = CLIENT.send(
                 request.build(),
                 head -> head.headers().allValues("Content-Type").contains("text/event-stream")
-                        ? unread()
+                        ? unread(endless)
                         : HttpResponse.BodyHandlers.ofString().apply(head));
+        // Newer JDKs fail the call if the body is closed before it has returned.
+        endless.thenAccept(Stream::close);
+        return response;
     }
 
     /** For a body that does not end. */
-    private static HttpResponse.BodySubscriber<String> unread() {
+    private static HttpResponse.BodySubscriber<String> unread(CompletableFuture<Stream<String>> body) {
         return HttpResponse.BodySubscribers.mapping(
                 HttpResponse.BodySubscribers.ofLines(StandardCharsets.UTF_8), lines -> {
-                    lines.close();
+                    body.complete(lines);
                     return "";
                 });
     }

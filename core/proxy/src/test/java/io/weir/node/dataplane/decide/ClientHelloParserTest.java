@@ -78,7 +78,7 @@ class ClientHelloParserTest {
     @CsvSource({
         "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, RSA, the suites name RSA alone",
         "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, ECDSA_P256, the suites name ECDSA alone",
-        "TLS_RSA_WITH_AES_128_GCM_SHA256, '', no suite that is offered here"
+        "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256, '', no suite that is offered here"
     })
     void withTls12TheSuitesCountAsWell(String suite, String key, String why) {
         ClientHello hello = read(hello("", new String[] {"TLSv1.2"}, new String[] {suite}));

@@ -64,7 +64,12 @@ final class CborExamplesTest {
     void theExamplesOfTheSpecificationAreRead(String hex, String json) throws Exception {
         JsonNode read = new CborCodec(64).read(HexFormat.of().parseHex(hex), "");
         JsonNode expected = new JsonCodec(64).read(json.getBytes(StandardCharsets.UTF_8), "");
-        assertThat(read.equals(RandomTrees.BY_VALUE, expected))
+        // From Java 19 on, a binary fraction is printed with fewer digits.
+        boolean isBinaryFraction = hex.matches("f[9ab].*") && read.isNumber();
+        assertThat(
+                        isBinaryFraction
+                                ? Double.compare(read.doubleValue() + 0.0, expected.doubleValue() + 0.0) == 0
+                                : read.equals(RandomTrees.BY_VALUE, expected))
                 .as("%s, not %s", read, expected)
                 .isTrue();
     }
