@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +57,7 @@ final class NodeProcess {
     private final OnDemandTask holding;
 
     private volatile @Nullable Telemetry telemetry;
-    private volatile @Nullable DataPlane dataPlane;
+    private final AtomicReference<@Nullable DataPlane> dataPlane = new AtomicReference<>();
     private volatile Snapshots served = new Snapshots();
     private volatile List<StalenessGuard> held = List.of();
     private @Nullable CompletableFuture<Void> drained;
@@ -156,7 +157,7 @@ final class NodeProcess {
 
     /** Empty until the node has joined for the first time. */
     Optional<DataPlane> dataPlane() {
-        return Optional.ofNullable(dataPlane);
+        return Optional.ofNullable(dataPlane.get());
     }
 
     /** The revision that requests get. While the node joins again, that of the previous incarnation. */
@@ -171,7 +172,7 @@ final class NodeProcess {
      * @param obsolete whether this incarnation has been removed too
      */
     DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls, BooleanSupplier obsolete) {
-        DataPlane plane = dataPlane;
+        DataPlane plane = dataPlane.get();
         if (plane == null) {
             int loops = Runtime.getRuntime().availableProcessors();
             plane = DataPlane.start(
@@ -188,7 +189,7 @@ final class NodeProcess {
                     new EndpointPickers(cookies, settings.zone()),
                     telemetry(),
                     tls);
-            dataPlane = plane;
+            dataPlane.set(plane);
         } else {
             plane.attach(snapshots, tls);
         }
@@ -243,8 +244,7 @@ final class NodeProcess {
 
     /** Closes all connections at once. Blocks. Any thread. */
     void closeDataPlane() {
-        DataPlane plane = dataPlane;
-        dataPlane = null;
+        DataPlane plane = dataPlane.getAndSet(null);
         if (plane != null) {
             await(plane.stop(), MAX_LOOP_STOP_SECONDS);
         }

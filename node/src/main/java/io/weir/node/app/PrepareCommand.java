@@ -6,9 +6,9 @@ import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.node.app.demo.Folders;
 import io.weir.node.configuration.StartFile;
+import io.weir.node.support.LocalPorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ final class PrepareCommand implements Callable<Integer> {
         int[] ports = ThreadLocalRandom.current()
                 .ints(MAX_PORT_TRIES, FIRST_PORT, 1 << 16)
                 .distinct()
-                .filter(PrepareCommand::isFree)
+                .filter(LocalPorts::isFree)
                 .limit(count)
                 .sorted()
                 .toArray();
@@ -74,14 +74,6 @@ final class PrepareCommand implements Callable<Integer> {
             throw new IOException("there are no " + count + " free ports from " + FIRST_PORT + " on");
         }
         return ports;
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
     }
 
     /** @param ports two each for listeners, the admin API and the cluster */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +27,7 @@ final class RejoinLoop {
         void leave();
 
         /** The same, without an orderly shutdown. */
-        default void abort() {
-            leave();
-        }
+        void abort();
     }
 
     private static final long RECENT_NANOS = Duration.ofMinutes(2).toNanos();
@@ -45,7 +44,8 @@ final class RejoinLoop {
     private final boolean rejoins;
     private final NodeClock clock;
     private final boolean backsOff;
-    private volatile boolean stopped;
+    /** How the node was told to end; null until then. */
+    private volatile @Nullable Consumer<Node> ending;
 
     /**
      * @param rejoins whether to restart a removed node
@@ -61,18 +61,19 @@ final class RejoinLoop {
     /** @return 0 if stopped on request, otherwise the last node's exit status */
     int run(Supplier<Node> next) throws IOException {
         int ended = current.run();
-        while ((ended == WeirNode.REMOVED_BY_OTHERS && rejoins || ended == WeirNode.REPLACED) && !stopped) {
+        while ((ended == WeirNode.REMOVED_BY_OTHERS && rejoins || ended == WeirNode.REPLACED) && ending == null) {
             if (ended == WeirNode.REMOVED_BY_OTHERS && backsOff) {
                 backOff();
             }
             Node again = next.get();
             current = again;
-            if (stopped) { // the stop may have gone to the previous node
-                again.leave();
+            Consumer<Node> end = ending;
+            if (end != null) { // the stop may have gone to the previous node
+                end.accept(again);
             }
             ended = again.run();
         }
-        return stopped ? 0 : ended;
+        return ending == null ? ended : 0;
     }
 
     /** A start takes CPU from the other nodes, and its lack is the usual reason for one removal after the other. */
@@ -110,7 +111,7 @@ final class RejoinLoop {
     }
 
     private void end(Consumer<Node> how) {
-        stopped = true;
+        ending = how;
         stopRequest.complete(null);
         how.accept(current);
     }

@@ -35,6 +35,12 @@ class RejoinLoopTest {
             leaves = true;
             events.add(name + " leaves");
         }
+
+        @Override
+        public void abort() {
+            leaves = true;
+            events.add(name + " aborts");
+        }
     }
 
     @Test
@@ -69,5 +75,17 @@ class RejoinLoopTest {
 
         assertThat(ended).isZero();
         assertThat(events).containsExactly("first runs", "first leaves", "second leaves", "second runs");
+    }
+
+    @Test
+    void anAbortBetweenTwoNodesIsNoOrderlyStop() throws IOException {
+        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true, true, new TestClock());
+
+        rejoining.run(() -> {
+            rejoining.abort();
+            return new FakeNode("second", () -> {});
+        });
+
+        assertThat(events).containsExactly("first runs", "first aborts", "second aborts", "second runs");
     }
 }

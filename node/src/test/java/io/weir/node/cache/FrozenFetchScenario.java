@@ -2,6 +2,7 @@ package io.weir.node.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.PauseReports;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -96,9 +97,7 @@ public final class FrozenFetchScenario {
 
     private static long pauses(ProcessCluster cluster) {
         return IntStream.range(0, 3)
-                .mapToObj(node -> cluster.node(node).output())
-                .flatMap(String::lines)
-                .filter(line -> line.contains("this node was paused"))
-                .count();
+                .mapToLong(node -> new PauseReports(cluster.log(node)).next().size())
+                .sum();
     }
 }

@@ -4,8 +4,11 @@ import io.weir.policy.api.testkit.Scale;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
@@ -36,7 +39,14 @@ final class TestHome {
     private static final Path EXAMPLE = Repository.path("examples/weir.yaml");
 
     static {
-        ForkLock.holding("test-home", TestHome::update);
+        // The other test JVMs wait. Closing the file releases its lock.
+        try (FileChannel lock = FileChannel.open(
+                Files.createDirectories(FOLDER).resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            update();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private TestHome() {}

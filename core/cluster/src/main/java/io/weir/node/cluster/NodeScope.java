@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import com.typesafe.config.Config;
 import io.weir.node.support.Mailbox;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.NodeEnvironment;
@@ -35,9 +36,6 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     /** The phases of the shutdown in which features hand over their state. */
     public static final List<String> STOP_PHASES =
             List.of(CoordinatedShutdown.PhaseServiceUnbind(), CoordinatedShutdown.PhaseBeforeClusterShutdown());
-
-    /** As {@code default-phase-timeout}. */
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private static final ExtensionId<NodeScope> ID = new ExtensionId<>() {
         @Override
@@ -151,7 +149,12 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
 
     /** Limits a task of one of the {@link #STOP_PHASES}. */
     public CompletionStage<Done> whileStopping(CompletionStage<Done> task) {
-        return clock().within(STOP_TIMEOUT, ofPhase -> task);
+        return clock().within(stopTimeout(system().settings().config()), ofPhase -> task);
+    }
+
+    /** How long each of the {@link #STOP_PHASES} may take. */
+    public static Duration stopTimeout(Config pekko) {
+        return pekko.getDuration("pekko.coordinated-shutdown.default-phase-timeout");
     }
 
     /** Whether the node has had an earlier actor system. */

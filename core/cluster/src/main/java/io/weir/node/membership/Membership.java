@@ -186,7 +186,7 @@ public final class Membership {
 
     /** Pekko watches the timeouts of phases itself. See {@link NodeScope#whileStopping}. */
     private static Config stopTimeouts(Config pekko, NodeClock clock) {
-        Duration timeout = clock.timeout(pekko.getDuration("pekko.coordinated-shutdown.default-phase-timeout"));
+        Duration timeout = clock.timeout(NodeScope.stopTimeout(pekko));
         return ConfigFactory.parseMap(NodeScope.STOP_PHASES.stream()
                 .collect(Collectors.toMap(
                         phase -> "pekko.coordinated-shutdown.phases." + phase + ".timeout", phase -> timeout)));

@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.node.support.LocalPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -45,7 +46,7 @@ public final class Ports {
     /** Different free ports. */
     public static List<Integer> lasting(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> next(LOWEST + RANGE - SPAN, Ports::isFree))
+                .mapToObj(i -> next(LOWEST + RANGE - SPAN, LocalPorts::isFree))
                 .toList();
     }
 
@@ -53,7 +54,7 @@ public final class Ports {
     public static int freeDemoBase() {
         return next(LOWEST, base -> IntStream.of(0, 100, 200, 363, 1021)
                 .flatMap(offset -> IntStream.range(base + offset, base + offset + 5))
-                .allMatch(Ports::isFree));
+                .allMatch(LocalPorts::isFree));
     }
 
     private static synchronized int next(int first, IntPredicate suitable) {
@@ -64,13 +65,5 @@ public final class Ports {
             }
         }
         throw new AssertionError("no port from " + first + " on is free");
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
     }
 }

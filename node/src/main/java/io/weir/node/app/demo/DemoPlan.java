@@ -1,9 +1,6 @@
 package io.weir.node.app.demo;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import io.weir.node.support.LocalPorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -116,19 +113,8 @@ record DemoPlan(int nodes, int basePort, boolean regions) {
     /** An error message for the first port in use; empty if all are free. */
     Optional<String> conflict() {
         return requiredPorts().stream()
-                .filter(need -> !isFree(need.port()))
+                .filter(need -> !LocalPorts.isFree(need.port()))
                 .findFirst()
                 .map(need -> "port " + need.port() + " is in use (needed by " + need.purpose() + ")");
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            // Sockets left in TIME_WAIT by an earlier demo are not a conflict.
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }
