@@ -59,9 +59,10 @@ class TourTest {
         assertThat(Path.of(demoFolder)).as("what the demo leaves behind").doesNotExist();
     }
 
-    /** The same command for another base port; {@code 808$i} stands for a node too. */
+    /** The same command for another base port; {@code 808$i} and {@code 808[0-2]} stand for nodes too. */
     private static String ported(String command, int base) {
-        String result = command.replace("127.0.0.1:808$i", "127.0.0.1:$((" + base + "+i))");
+        String result = command.replace("127.0.0.1:808$i", "127.0.0.1:$((" + base + "+i))")
+                .replace("808[0-2]", "[" + base + "-" + (base + 2) + "]");
         for (int node = 0; node < 3; node++) {
             result = result.replace(":" + (USUAL_BASE + node), ":" + (base + node))
                     .replace(":" + (USUAL_BASE + 100 + node), ":" + (base + 100 + node))
