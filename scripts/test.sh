@@ -77,13 +77,13 @@ maven_for_tests() {
     maven_steps "$root/target/compile.log" -Dweir.specs.phase=none "$@" test-compile dependency:build-classpath "-Dmdep.outputFile=$built/test.classpath"
 }
 
-# find_class_path MODULE...: sets $class_path to that of their tests.
+# find_class_path MODULE...: sets $class_path to that of their tests. Jars come first, because to ask a folder for a class costs a system call.
 find_class_path() {
     class_path=$(for module; do
         printf '%s\n' "$root/$module/$built/test-classes" "$root/$module/$built/classes"
         tr : '\n' <"$module/$built/test.classpath"
         echo
-    done | awk 'NF && !seen[$0]++' | paste -s -d : -)
+    done | awk 'NF && !seen[$0]++ { if (/\.jar$/) print; else folders = folders $0 "\n" } END { printf "%s", folders }' | paste -s -d : -)
 }
 
 # suite ARGUMENT...: see Suite.java. WEIR_TEST_OPTS has more flags for the JVMs, such as -Dweir.seed=7.
@@ -287,19 +287,39 @@ all_modules() {
     echo node */src core/*/src features/*/src | sed 's:suite/src::; s: node/src::; s:/src::g'
 }
 
+all_sources() {
+    find -- */src core/*/src features/*/src -name '*.java'
+}
+
+# The sources that differ from the main branch of the origin. All, if git cannot tell or the linters themselves have changed.
+changed_sources() {
+    if base=$(git merge-base HEAD origin/HEAD 2>/dev/null || git merge-base HEAD main 2>/dev/null) && git diff --quiet "$base" -- .mvn/lint.args pom.xml; then
+        all_sources | grep -Fx "$(git diff --name-only "$base"; git ls-files --others --exclude-standard)" || true
+    else
+        all_sources
+    fi
+}
+
+# The file $linted lists the sources for Error Prone and the formatter.
 compile_with_linters() {
-    # The exports are those that the formatter needs too. This JVM runs for minutes, so it gets the optimizing compiler.
+    # The exports are those that the formatter needs too. The optimizing compiler only pays if this JVM runs for minutes.
+    level=1
+    [ "$(wc -l <"$linted")" -lt 500 ] || level=4
     # shellcheck disable=SC2046
     maven_for_tests target/lint -q -Plint &&
-        "$java" $(cat .mvn/jvm.config) -XX:TieredStopAtLevel=4 -Xms2g -Xmn1g -Xmx3g -cp "$(cat suite/target/lint/main.classpath)" \
-            suite/src/test/java/io/weir/suite/LintingCompiler.java $(all_modules) suite &&
+        "$java" $(cat .mvn/jvm.config) -XX:TieredStopAtLevel=$level -Xms2g -Xmn1g -Xmx3g -cp "$(cat suite/target/lint/main.classpath)" \
+            suite/src/test/java/io/weir/suite/LintingCompiler.java "$linted" $(all_modules) suite &&
         maven -q -Plint -am -pl features/limits -Dweir.specs.phase=test-compile test-compile &&
         find_class_path $(all_modules) &&
         class_path=$class_path:$root/suite/target/lint/test-classes
 }
 
 check_format() {
-    MAVEN_OPTS="-XX:TieredStopAtLevel=4 -Xms1g ${MAVEN_OPTS:-}" maven -q -T 1C spotless:check
+    if [ $level = 1 ]; then
+        maven -q -T 1C spotless:check "-DspotlessFiles=$(sed 's:^:.*/:' "$linted" | paste -s -d , -)"
+    else
+        MAVEN_OPTS="-XX:TieredStopAtLevel=4 -Xms1g ${MAVEN_OPTS:-}" maven -q -T 1C spotless:check
+    fi
 }
 
 check_site() {
@@ -322,10 +342,13 @@ run_all_tests() {
         [ "$1" != --long ] || property=-Dweir.long=true
     fi
     prepare_tests
+    linted=$scratch/linted
+    if [ $# = 1 ]; then all_sources; else changed_sources; fi >"$linted"
+    echo "weir: the linters read $(wc -l <"$linted") of $(all_sources | wc -l) sources${without:+; --all lints all of them}" >&2
     steps=
     status=0
     step "compile and lint" 4 compile_with_linters || status=2
-    [ $status != 0 ] || step format 1 check_format || status=1
+    [ $status != 0 ] || [ ! -s "$linted" ] || step format 1 check_format || status=1
     [ $status = 2 ] || [ -n "$without" ] || step site 0 check_site || status=1
     [ $status = 2 ] || step tests 0 run_suite $without || status=1
     printf %s "$steps" | awk -F '|' '

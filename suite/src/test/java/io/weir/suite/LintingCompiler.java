@@ -13,10 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
@@ -26,9 +28,12 @@ import javax.tools.ToolProvider;
 /**
  * Compiles modules with the linters, each with the class path that Maven has written for it. Maven itself would load Error Prone anew for
  * each of them, which takes longer than the work. Here it is on the class path of the JVM. It runs from its source, in the checkout.
+ *
+ * <p>Error Prone takes three times as long as the compiler, so it only reads the files that it is given. Warnings of javac count in all.
  */
 final class LintingCompiler {
     private static final Path FLAGS = Path.of(".mvn/lint.args");
+    private static final String ERROR_PRONE = "-Xplugin:ErrorProne";
     private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
 
     /** A manager reads the index of each jar only once. It is not thread-safe. */
@@ -44,11 +49,13 @@ final class LintingCompiler {
     private final ExecutorService threads =
             Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
     private final List<String> flags;
+    private final Set<String> linted;
 
     /** The main code or the tests of a module. */
     private record Sources(Path folder, Path classes, List<Path> classPath) {}
 
-    private LintingCompiler(List<String> modules) throws IOException {
+    private LintingCompiler(Path linted, List<String> modules) throws IOException {
+        this.linted = Set.copyOf(Files.readAllLines(linted));
         // A line that begins with a space continues the flag before it.
         flags = Files.readString(FLAGS)
                 .replaceAll("(?m)^ *#.*\n", "")
@@ -76,9 +83,10 @@ final class LintingCompiler {
                 .toList();
     }
 
-    /** @param modules their folders */
-    public static void main(String[] modules) throws IOException {
-        LintingCompiler compiler = new LintingCompiler(List.of(modules));
+    /** @param arguments a file that lists the sources to lint, and the folders of the modules */
+    public static void main(String[] arguments) throws IOException {
+        LintingCompiler compiler =
+                new LintingCompiler(Path.of(arguments[0]), List.of(arguments).subList(1, arguments.length));
         try {
             CompletableFuture.allOf(
                             compiler.all.keySet().stream().map(compiler::begin).toArray(CompletableFuture<?>[]::new))
@@ -113,20 +121,21 @@ final class LintingCompiler {
     private String update(Sources sources, List<String> used) {
         try {
             List<Path> files = files(sources.folder(), ".java");
+            List<String> options = options(files);
             String times = files.stream()
                     .map(file -> file + " " + file.toFile().lastModified())
                     .collect(Collectors.joining());
             String fingerprint = Integer.toHexString(List.of(
                             times,
                             used,
-                            flags,
+                            options,
                             sources.classPath().toString(),
                             Runtime.version().toString())
                     .hashCode());
             Path stamp = Path.of(sources.classes() + ".stamp");
             if (!Files.exists(stamp) || !Files.readString(stamp).equals(fingerprint)) {
                 Files.deleteIfExists(stamp);
-                compile(sources, files);
+                compile(sources, files, options);
                 Files.writeString(stamp, fingerprint);
             }
             return fingerprint;
@@ -135,7 +144,23 @@ final class LintingCompiler {
         }
     }
 
-    private void compile(Sources sources, List<Path> files) throws IOException {
+    private List<String> options(List<Path> files) {
+        List<String> wanted =
+                files.stream().map(Path::toString).filter(linted::contains).toList();
+        if (wanted.isEmpty()) {
+            return flags.stream().filter(flag -> !flag.startsWith(ERROR_PRONE)).toList();
+        }
+        String others = wanted.size() == files.size()
+                ? ""
+                : wanted.stream()
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining("|", " -XepExcludedPaths:(?!.*/(", ")$).*"));
+        return flags.stream()
+                .map(flag -> flag.startsWith(ERROR_PRONE) ? flag + others : flag)
+                .toList();
+    }
+
+    private void compile(Sources sources, List<Path> files, List<String> chosen) throws IOException {
         for (Path old : files(Files.createDirectories(sources.classes()), ".class")) {
             if (!old.getFileName().toString().matches("\\w+Spec(\\$.*)?\\.class")) { // Maven compiles those, from Scala
                 Files.delete(old);
@@ -145,7 +170,7 @@ final class LintingCompiler {
             return;
         }
         System.err.println("weir: compiling " + sources.folder());
-        List<String> options = new ArrayList<>(flags);
+        List<String> options = new ArrayList<>(chosen);
         options.addAll(
                 List.of("-d", sources.classes().toString(), "-processorpath", System.getProperty("java.class.path")));
         options.addAll(List.of(

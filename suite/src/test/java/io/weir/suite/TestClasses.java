@@ -41,6 +41,11 @@ final class TestClasses {
             return tags.contains("slow");
         }
 
+        /** It runs the same code for a long time, and waits for nothing. */
+        boolean computes() {
+            return kind() == Kind.UNIT && (isSlow() || name.contains("Simulation"));
+        }
+
         /** Only a long run judges the times of a cluster under faults. */
         boolean needsIdleMachine() {
             return tags.contains("faults") && Boolean.getBoolean("weir.long");

@@ -7,11 +7,15 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Objects;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.platform.engine.DiscoverySelector;
@@ -40,6 +44,7 @@ final class Worker {
     /** @param arguments the folder for the output of each class, and the tags to leave out */
     public static void main(String[] arguments) throws IOException {
         PrintStream results = System.out;
+        Thread.currentThread().setContextClassLoader(new PekkoManifests());
         List<String> excluded = List.of(arguments).subList(1, arguments.length);
         BufferedReader names = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         try (LauncherSession session = LauncherFactory.openSession()) {
@@ -103,6 +108,22 @@ final class Worker {
                                 .mapToLong(Long::parseLong)
                                 .sum()
                         / 100.0;
+    }
+
+    /** Each actor system compares the versions of Pekko's modules. To read the manifests of all other jars would double the cost of its start. */
+    private static final class PekkoManifests extends ClassLoader {
+        private final List<URL> manifests;
+
+        PekkoManifests() throws IOException {
+            manifests = Collections.list(getParent().getResources(JarFile.MANIFEST_NAME)).stream()
+                    .filter(url -> url.getPath().contains("pekko"))
+                    .toList();
+        }
+
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            return name.equals(JarFile.MANIFEST_NAME) ? Collections.enumeration(manifests) : super.getResources(name);
+        }
     }
 
     private static final class Outcomes implements TestExecutionListener {

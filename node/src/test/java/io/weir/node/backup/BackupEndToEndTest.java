@@ -28,10 +28,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @Tag("slow")
+@ExtendWith(RememberedKeys.class)
 class BackupEndToEndTest {
     private static final String DOCUMENT =
             """

@@ -145,7 +145,8 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
 
     /** Replaces the configuration, and waits until all nodes serve it. */
     public void configure(String document) {
-        Await.until(() -> "a new configuration", () -> tryPut(0, document).statusCode() == 200);
+        HttpResponse<String> response = change(document);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         Await.until(
                 () -> "one revision on all nodes",
                 () -> IntStream.range(0, nodes.size())
@@ -156,6 +157,10 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
                                 .distinct()
                                 .count()
                         == 1);
+    }
+
+    HttpResponse<String> change(String document) {
+        return tryPut(0, document);
     }
 
     /** Deletes as the nodes' own token may. */

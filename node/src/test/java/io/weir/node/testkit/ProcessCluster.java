@@ -1,5 +1,7 @@
 package io.weir.node.testkit;
 
+import io.weir.policy.api.testkit.Await;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +84,12 @@ public final class ProcessCluster extends NodeCluster {
     @Override
     public JvmChild node(int node) {
         return (JvmChild) super.node(node);
+    }
+
+    /** A process has the system's clock. If the machine has paused it, it rejects changes until it has caught up. */
+    @Override
+    HttpResponse<String> change(String document) {
+        return Await.result(HttpResponse::body, () -> tryPut(0, document), response -> response.statusCode() == 200);
     }
 
     @Override

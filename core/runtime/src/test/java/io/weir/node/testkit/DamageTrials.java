@@ -51,10 +51,7 @@ public final class DamageTrials {
                 FileCheck check = new FileCheck();
                 verifier.verify(check);
                 String trial = damage + " at " + at + " of " + file;
-                assertThat(contents(dataDir))
-                        .as(trial)
-                        .usingRecursiveComparison()
-                        .isEqualTo(damaged);
+                assertThat(contents(dataDir)).as(trial).containsExactlyInAnyOrderEntriesOf(damaged);
                 boolean exact = opener.isExact();
                 List<Path> kept = new Quarantine(dataDir).folders();
                 assertThat(kept.isEmpty())

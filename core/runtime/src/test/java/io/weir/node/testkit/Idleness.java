@@ -27,6 +27,10 @@ public final class Idleness {
     private static final long MAX_WAIT_NANOS = 45_000_000_000L;
 
     private static final File THREADS = new File("/proc/self/task");
+    private static final int MAX_SUSPECTS = 12;
+    /** The files of the threads that were last seen busy. To read those of all threads costs milliseconds. */
+    private static final Deque<File> SUSPECTS = new ArrayDeque<>();
+
     private static final Semaphore ASKED = new Semaphore(0);
 
     /** The time of the earliest among the latest idle samples. */
@@ -54,7 +58,7 @@ public final class Idleness {
         Deque<Long> idle = new ArrayDeque<>();
         while (true) {
             ASKED.acquireUninterruptibly();
-            for (long start = System.nanoTime(); System.nanoTime() - start < WATCH_NANOS; ) {
+            for (long start = System.nanoTime(); sinceNanos - start < 0 && System.nanoTime() - start < WATCH_NANOS; ) {
                 long now = System.nanoTime();
                 if (isIdle(self)) {
                     idle.add(now);
@@ -79,7 +83,8 @@ public final class Idleness {
 
     /** Its children count too, because the engines of the firewall are processes. Without {@code /proc}, it always counts as idle. */
     private static boolean isIdle(String self) {
-        return isIdle(THREADS, self)
+        return SUSPECTS.stream().noneMatch(Idleness::isBusy)
+                && isIdle(THREADS, self)
                 && ProcessHandle.current()
                         .children()
                         .allMatch(child -> isIdle(new File("/proc/" + child.pid() + "/task"), self));
@@ -87,9 +92,14 @@ public final class Idleness {
 
     private static boolean isIdle(File process, String self) {
         String[] threads = process.list();
-        byte[] stat = new byte[48];
         for (int i = 0; threads != null && i < threads.length; i++) {
-            if (!threads[i].equals(self) && isBusy(new File(process, threads[i] + "/stat"), stat)) {
+            File thread = new File(process, threads[i] + "/stat");
+            if (!threads[i].equals(self) && isBusy(thread)) {
+                SUSPECTS.remove(thread);
+                SUSPECTS.addFirst(thread);
+                if (SUSPECTS.size() > MAX_SUSPECTS) {
+                    SUSPECTS.removeLast();
+                }
                 return false;
             }
         }
@@ -97,7 +107,8 @@ public final class Idleness {
     }
 
     /** The file begins with {@code PID (NAME) STATE}. */
-    private static boolean isBusy(File thread, byte[] stat) {
+    private static boolean isBusy(File thread) {
+        byte[] stat = new byte[48];
         try (FileInputStream file = new FileInputStream(thread)) {
             for (int at = file.read(stat) - 3; at >= 0; at--) {
                 if (stat[at] == ')') {

@@ -4,15 +4,15 @@ import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clock of nodes in tests. It runs with the system's clocks, and the test can advance it or set its date.
@@ -25,16 +25,17 @@ public final class TestClock implements NodeClock {
     public static final Duration OUT_OF_REACH = Duration.ofMinutes(10);
 
     private static final long POLL_MILLIS = 20;
-    private static final Set<Timer> TIMERS = ConcurrentHashMap.newKeySet();
-    private static final ScheduledExecutorService THREAD = Executors.newSingleThreadScheduledExecutor(task -> {
+    private static final ScheduledThreadPoolExecutor THREAD = new ScheduledThreadPoolExecutor(1, task -> {
         Thread thread = new Thread(null, task, "test-clock", 0, false);
         thread.setDaemon(true);
         return thread;
     });
 
     static {
-        THREAD.scheduleWithFixedDelay(TestClock::runMissed, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        THREAD.setRemoveOnCancelPolicy(true);
     }
+
+    private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong aheadNanos = new AtomicLong();
     private final InstantSource wall;
@@ -53,6 +54,7 @@ public final class TestClock implements NodeClock {
     public synchronized void advance(Duration time) {
         aheadNanos.addAndGet(time.toNanos());
         wallAheadMillis += time.toMillis();
+        timers.forEach(Timer::schedule);
     }
 
     /** Sets the wall clock alone, which then runs on. */
@@ -90,8 +92,9 @@ public final class TestClock implements NodeClock {
     @Override
     public Runnable onDeadline(Duration after, Runnable task) {
         Timer timer = new Timer(nanos() + after.toNanos(), task);
-        TIMERS.add(timer);
-        return () -> TIMERS.remove(timer);
+        timers.add(timer);
+        timer.schedule();
+        return timer::cancel;
     }
 
     @Override
@@ -104,29 +107,41 @@ public final class TestClock implements NodeClock {
         return orTimeout(call.apply(timeout(timeout)).thenApply(result -> result), timeout);
     }
 
-    private static void runMissed() {
-        for (Timer timer : List.copyOf(TIMERS)) {
-            if (timer.isDue() && TIMERS.remove(timer)) {
-                try {
-                    timer.task.run();
-                } catch (RuntimeException e) {
-                    e.printStackTrace(System.err);
-                }
-            }
-        }
-    }
-
     private final class Timer {
         private final long dueNanos;
         private final Runnable task;
+        private @Nullable Future<?> look;
 
         Timer(long dueNanos, Runnable task) {
             this.dueNanos = dueNanos;
             this.task = task;
         }
 
-        boolean isDue() {
-            return isMissed(nanos() - dueNanos);
+        synchronized void schedule() {
+            if (look != null) {
+                look.cancel(false);
+            }
+            if (timers.contains(this)) {
+                long delay = Math.max(dueNanos - nanos(), TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+                look = THREAD.schedule(this::runIfMissed, delay, TimeUnit.NANOSECONDS);
+            }
+        }
+
+        void cancel() {
+            timers.remove(this);
+            schedule();
+        }
+
+        private void runIfMissed() {
+            if (!isMissed(nanos() - dueNanos)) {
+                schedule();
+            } else if (timers.remove(this)) {
+                try {
+                    task.run();
+                } catch (RuntimeException e) {
+                    e.printStackTrace(System.err);
+                }
+            }
         }
     }
 }
