@@ -5,14 +5,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /** Shares the test classes among a few {@link Worker} JVMs. Each runs one class at a time, so tests may use what their JVM has only once. */
 final class Suite {
@@ -25,9 +23,11 @@ final class Suite {
     private static final String WITHOUT = "--without=";
     private static final long LOOK_MILLIS = 300;
 
+    private final Backlog backlog;
     private final Summary summary;
 
     private Suite(List<Entry> classes, boolean allowsJvms) {
+        backlog = new Backlog(classes);
         summary = new Summary(classes.size(), allowsJvms);
     }
 
@@ -47,28 +47,18 @@ final class Suite {
                         .toList();
         int count = Math.max(
                 1, Math.min(MAX_WORKERS, Integer.getInteger("weir.test.workers", classes.size() / CLASSES_PER_WORKER)));
-        // A long run optimizes in all JVMs.
-        boolean optimizesApart = count == MAX_WORKERS && count > 1 && !Boolean.getBoolean("weir.long");
-        Map<Boolean, List<Entry>> byJvm =
-                classes.stream().collect(Collectors.partitioningBy(entry -> optimizesApart && entry.computes()));
-        Map<WorkerProcess, Backlog> workers = new LinkedHashMap<>();
-        Backlog shared = new Backlog(byJvm.getOrDefault(false, List.of()));
-        List<Entry> computing = byJvm.getOrDefault(true, List.of());
-        if (!computing.isEmpty()) {
-            workers.put(new WorkerProcess(reports, excluded, true), new Backlog(computing));
-        }
-        while (workers.size() < count) {
-            workers.put(new WorkerProcess(reports, excluded, Boolean.getBoolean("weir.long")), shared);
+        List<WorkerProcess> workers = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            workers.add(new WorkerProcess(reports, excluded));
         }
         Suite suite = new Suite(classes, !excluded.contains(Entry.Kind.PROCESS.toString()));
         suite.run(workers);
         System.exit(suite.summary.print(reports, count) ? 0 : 1);
     }
 
-    private void run(Map<WorkerProcess, Backlog> workers) throws InterruptedException {
-        CompletableFuture<Void> all = CompletableFuture.allOf(workers.entrySet().stream()
-                .map(worker -> CompletableFuture.runAsync(
-                        () -> work(worker.getKey(), worker.getValue()), task -> new Thread(task).start()))
+    private void run(List<WorkerProcess> workers) throws InterruptedException {
+        CompletableFuture<Void> all = CompletableFuture.allOf(workers.stream()
+                .map(worker -> CompletableFuture.runAsync(() -> work(worker), task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new));
         Set<ProcessHandle> known = new HashSet<>();
         while (!all.isDone()) {
@@ -77,14 +67,14 @@ final class Suite {
                     .descendants()
                     .filter(WorkerProcess::isJvm)
                     .toList())) {
-                workers.keySet().forEach(worker -> summary.sawJvms(worker, worker.jvms()));
+                workers.forEach(worker -> summary.sawJvms(worker, worker.jvms()));
             }
             Thread.sleep(LOOK_MILLIS);
         }
         all.join();
     }
 
-    private void work(WorkerProcess worker, Backlog backlog) {
+    private void work(WorkerProcess worker) {
         try (worker) {
             for (Optional<Entry> next = backlog.take(); next.isPresent(); next = backlog.take()) {
                 try {

@@ -17,21 +17,14 @@ final class WorkerProcess implements AutoCloseable {
     private final ProcessBuilder command;
     private volatile @Nullable Process process;
 
-    /**
-     * Its JVM also gets the flags of this one.
-     *
-     * @param optimizes whether it has the optimizing compiler
-     */
-    WorkerProcess(Path reports, List<String> excludedTags, boolean optimizes) {
+    /** Its JVM also gets the flags of this one. */
+    WorkerProcess(Path reports, List<String> excludedTags) {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         words.addAll(List.of("-Xms1g", "-Xmn500m", "-Xmx2g"));
-        if (optimizes) {
-            words.add("-XX:TieredStopAtLevel=4");
-        }
         if (Boolean.getBoolean("weir.long")) {
-            words.add("-Djunit.jupiter.execution.timeout.default=2h");
+            words.addAll(List.of("-XX:TieredStopAtLevel=4", "-Djunit.jupiter.execution.timeout.default=2h"));
         }
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), Worker.class.getName(), reports.toString()));
         words.addAll(excludedTags);

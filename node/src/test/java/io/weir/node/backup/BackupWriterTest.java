@@ -23,13 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.codec.digest.DigestUtils;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("slow")
 class BackupWriterTest {
     private static final Instant TIME = Instant.parse("2027-01-20T03:00:00Z");
     private static final String START = "daily-" + DigestUtils.sha256Hex("ours").substring(0, 8) + "-";

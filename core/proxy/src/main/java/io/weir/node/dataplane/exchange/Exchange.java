@@ -458,6 +458,7 @@ public final class Exchange {
         }
 
         if (held.isAwaited()) {
+            awaitsDecision = false;
             client().setDeadline(System.nanoTime() + client().settings().bodyNanos());
             sendContinue();
             client().resume();
@@ -816,9 +817,10 @@ public final class Exchange {
                 }
             }
             case AWAIT -> {
-                if (awaitsDecision
-                        && !held.isAwaited()
-                        && !loop.clock().isMissed(loop.clock().nanos() - decisionDueNanos)) {
+                if (awaitsDecision && held.isAwaited()) {
+                    return; // the filter has just asked for the body, whose deadline the next task sets
+                }
+                if (awaitsDecision && !loop.clock().isMissed(loop.clock().nanos() - decisionDueNanos)) {
                     client().setDeadline(loop.clock().nextCheck(decisionDueNanos));
                     return;
                 }

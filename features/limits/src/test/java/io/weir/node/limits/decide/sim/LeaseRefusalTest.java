@@ -13,11 +13,9 @@ import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients within their limits who change nodes with each request are never refused. */
-@Tag("slow")
 class LeaseRefusalTest {
     private static final int SCHEDULES = Scale.of(100, 20_000);
     private static final long[] BURSTS = {1, 2, 3, 5, 10, 30, 100, 300};

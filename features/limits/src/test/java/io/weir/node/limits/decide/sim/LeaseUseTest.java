@@ -12,14 +12,12 @@ import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a limit allows is used: under more demand than it allows nearly all of it, also while its owner is missing. */
-@Tag("slow")
 class LeaseUseTest {
     private static final long SLOT = 250 * MS;
 
