@@ -26,7 +26,13 @@ final class Backlog {
 
     /** Empty if nothing is left that may begin now. The workers that are still running take the rest. */
     synchronized Optional<Entry> take() {
-        Optional<Entry> next = waiting.stream().filter(this::mayBegin).findFirst();
+        List<Entry> allowed = waiting.stream().filter(this::mayBegin).toList();
+        // Clusters in a JVM have many threads, and would starve the processes. So the lightest classes run beside
+        // those.
+        Optional<Entry> next = waiting.stream().anyMatch(Entry::hasProcesses)
+                ? allowed.stream().filter(Entry::hasProcesses).findFirst().or(() -> allowed.stream()
+                        .reduce((heavier, lighter) -> lighter))
+                : allowed.stream().findFirst();
         next.ifPresent(waiting::remove);
         next.ifPresent(running::add);
         return next;
@@ -40,10 +46,7 @@ final class Backlog {
         if (entry.needsIdleMachine()) {
             return running.isEmpty() && waiting.stream().allMatch(Entry::needsIdleMachine);
         }
-        return entry.kind() != Entry.Kind.PROCESS
-                || running.stream()
-                                .filter(other -> other.kind() == Entry.Kind.PROCESS)
-                                .count()
-                        < MAX_WITH_PROCESSES;
+        return !entry.hasProcesses()
+                || running.stream().filter(Entry::hasProcesses).count() < MAX_WITH_PROCESSES;
     }
 }

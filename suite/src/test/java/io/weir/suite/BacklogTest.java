@@ -32,4 +32,19 @@ class BacklogTest {
         backlog.finish(first);
         assertThat(backlog.take().map(Entry::name)).contains("c");
     }
+
+    @Test
+    void theLightestClassesRunWhileOthersWithProcessesWait() {
+        Backlog backlog = new Backlog(List.of(
+                entry("a", "process"),
+                entry("b", "process"),
+                entry("c", "process"),
+                entry("faults", "cluster", "slow"),
+                entry("cluster", "cluster"),
+                entry("unit")));
+
+        for (String name : List.of("a", "b", "unit", "cluster", "faults")) {
+            assertThat(backlog.take().map(Entry::name)).contains(name);
+        }
+    }
 }

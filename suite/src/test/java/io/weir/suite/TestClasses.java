@@ -37,13 +37,12 @@ final class TestClasses {
                     .reduce(Kind.UNIT, (cheaper, dearer) -> dearer);
         }
 
-        boolean isSlow() {
-            return tags.contains("slow");
+        boolean hasProcesses() {
+            return kind() == Kind.PROCESS;
         }
 
-        /** It runs the same code for a long time, and waits for nothing. */
-        boolean computes() {
-            return kind() == Kind.UNIT && (isSlow() || name.contains("Simulation"));
+        boolean isSlow() {
+            return tags.contains("slow");
         }
 
         /** Only a long run judges the times of a cluster under faults. */

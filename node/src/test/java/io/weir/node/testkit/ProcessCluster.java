@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes as real processes, for tests whose subject is the process: signals, its heap, its network, or another release. */
 public final class ProcessCluster extends NodeCluster {
+    static final String CONFIRM_LATE = CONFIRM_WITHIN + "=4s";
+    static final String DECIDE_LATE = "pekko.cluster.distributed-data.weir.decide-within=40s";
+
     private final Map<Integer, String> releases = new ConcurrentHashMap<>();
     private @Nullable Namespaces network;
 
@@ -105,9 +108,9 @@ public final class ProcessCluster extends NodeCluster {
             variables.forEach((name, value) -> wrapper.add(name + "=" + value));
         }
         // A process has the system's clock. The test's own settings come later, and take precedence.
-        List<String> arguments = new ArrayList<>(List.of("node", "--set", CONFIRM_WITHIN + "=4s"));
+        List<String> arguments = new ArrayList<>(List.of("node", "--set", CONFIRM_LATE));
         if (network == null) { // across broken links, tests wait for changes to fail
-            arguments.addAll(List.of("--set", "pekko.cluster.distributed-data.weir.decide-within=40s"));
+            arguments.addAll(List.of("--set", DECIDE_LATE));
         }
         arguments.addAll(options);
         String release = releases.get(node);

@@ -64,7 +64,10 @@ final class TestHome {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("CLASSPATH", CLASS_PATH);
         // For the nodes of a demo.
-        builder.environment().put("WEIR_JAVA_OPTS", JIT_FLAG);
+        builder.environment()
+                .put(
+                        "WEIR_JAVA_OPTS",
+                        String.join(" -D", JIT_FLAG, ProcessCluster.CONFIRM_LATE, ProcessCluster.DECIDE_LATE));
         return builder;
     }
 
@@ -74,7 +77,7 @@ final class TestHome {
                 #!/bin/sh
                 role=cli main=io.weir.node.app.Main archive=
                 case $1 in
-                    node) role=node archive='%s' ;;
+                    node) role=node archive='%s'; set -- "$@" --set %s ;;
                     demo-backend) role=backend ;;
                     check | help | import) role=tool ;;
                     cert) [ "$2" != local ] || role=tool ;;
@@ -83,7 +86,13 @@ final class TestHome {
                 export CLASSPATH='%s'
                 exec '%s/bin/java' "@%s/jvm/$role.args" %s ${archive:+"$archive"} "-Djava.io.tmpdir=$TMPDIR" $main "$@"
                 """
-                .formatted(ARCHIVE_FLAG, CLASS_PATH, System.getProperty("java.home"), FOLDER, JIT_FLAG);
+                .formatted(
+                        ARCHIVE_FLAG,
+                        String.join(" --set ", ProcessCluster.CONFIRM_LATE, ProcessCluster.DECIDE_LATE),
+                        CLASS_PATH,
+                        System.getProperty("java.home"),
+                        FOLDER,
+                        JIT_FLAG);
     }
 
     /** The JVM archives classes only from jars. */
