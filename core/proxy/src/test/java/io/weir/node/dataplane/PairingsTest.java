@@ -286,15 +286,7 @@ final class PairingsTest {
             String[] length =
                     hasLength ? new String[] {"content-length", Integer.toString(one.body.length())} : new String[0];
             int stream = client.request(one.method, one.path, bodiless, length);
-            int sent = 0;
-            while (sent < one.body.length()) {
-                int count = Math.min(16_000, one.body.length() - sent);
-                client.awaitWindow(stream, count);
-                client.awaitWindow(0, count);
-                boolean last = sent + count == one.body.length() && one.trailers.isEmpty();
-                client.data(stream, last, one.body.substring(sent, sent + count));
-                sent += count;
-            }
+            client.upload(stream, one.trailers.isEmpty(), one.body);
             if (!one.trailers.isEmpty()) {
                 int colon = one.trailers.indexOf(':');
                 client.headers(stream, true, one.trailers.substring(0, colon), one.trailers.substring(colon + 2));

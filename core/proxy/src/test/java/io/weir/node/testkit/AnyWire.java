@@ -129,7 +129,7 @@ public enum AnyWire {
         }
         try (FrameClient client = FrameClient.plain(gateway.address("public"))) {
             int stream = client.request(method, target, request.body.isEmpty(), request.pairs());
-            send(client, stream, request.body);
+            client.upload(stream, true, request.body);
             FrameClient.Response response = client.answer(stream);
             Map<String, String> fields = new TreeMap<>();
             response.head()
@@ -137,18 +137,6 @@ public enum AnyWire {
                     .forEach(field -> fields.merge(field.getKey(), field.getValue(), (a, b) -> a + "|" + b));
             fields.remove(":status");
             return new Message(String.valueOf(response.status()), fields, response.body());
-        }
-    }
-
-    /** As far as windows let it; no more once the answer is complete. */
-    private static void send(FrameClient client, int stream, String body) {
-        int sent = 0;
-        while (sent < body.length() && !client.soFar(stream).isWhole()) {
-            int count = Math.min(IN_FRAME, body.length() - sent);
-            client.awaitWindow(stream, count);
-            client.awaitWindow(0, count);
-            client.data(stream, sent + count == body.length(), body.substring(sent, sent + count));
-            sent += count;
         }
     }
 }

@@ -22,6 +22,7 @@ public final class FrameClient extends FramePeer {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private static final long DEFAULT_WINDOW = 65_535;
+    private static final int IN_FRAME = 16_000;
 
     private final Map<Integer, Response> responses = new HashMap<>();
     private @Nullable Frame goAway;
@@ -254,10 +255,19 @@ public final class FrameClient extends FramePeer {
         return windows.getOrDefault(stream, DEFAULT_WINDOW);
     }
 
-    /** Reads until the server takes so much on a stream. */
-    public void awaitWindow(int stream, int bytes) {
-        while (windowOf(stream) < bytes) {
-            take(true);
+    /**
+     * Sends the text in frames that fit the stream's window, until the response has ended or the stream is reset. A server may keep its window small, and
+     * need not open it before it is used up.
+     */
+    public void upload(int stream, boolean end, String text) {
+        for (int sent = 0; sent < text.length() && soFar(stream).reset == null && !soFar(stream).ended; ) {
+            int count = (int) Math.min(Math.min(IN_FRAME, text.length() - sent), windowOf(stream));
+            if (count > 0) {
+                data(stream, end && sent + count == text.length(), text.substring(sent, sent + count));
+                sent += count;
+            } else {
+                take(true);
+            }
         }
     }
 

@@ -149,10 +149,7 @@ class Http2StreamsTest {
                 FrameClient client = client(gateway)) {
             for (String[] fields : new String[][] {{}, {"content-length", "" + size}}) {
                 int stream = client.request("POST", "/", false, fields);
-                for (int left = size; left > 0; left -= 16_000) {
-                    client.awaitWindow(stream, Math.min(left, 16_000));
-                    client.data(stream, false, "x".repeat(Math.min(left, 16_000)));
-                }
+                client.upload(stream, false, "x".repeat(size));
                 client.data(stream, true, "");
                 assertThat(client.answer(stream).body()).isEqualTo("" + size);
             }
@@ -202,7 +199,7 @@ class Http2StreamsTest {
             int slow = client.request("POST", "/slow", false, "content-length", "3000000");
             int sent = 0;
             // As much as goes: kernel buffers, what waits for the backend, the stream's window.
-            while (sent < 3_000_000 && client.windowOf(slow) >= 10_000) {
+            while (sent < 3_000_000 - 10_000 && client.windowOf(slow) >= 10_000) {
                 client.data(slow, false, "x".repeat(10_000));
                 sent += 10_000;
                 client.sync();
@@ -211,10 +208,7 @@ class Http2StreamsTest {
                 assertThat(client.answer(client.get("/fast")).body()).isEqualTo("done");
             }
             until.countDown();
-            for (int left = 3_000_000 - sent; left > 0; left -= 10_000) {
-                client.awaitWindow(slow, 10_000);
-                client.data(slow, left == 10_000, "x".repeat(10_000));
-            }
+            client.upload(slow, true, "x".repeat(3_000_000 - sent));
             assertThat(client.answer(slow).body()).isEqualTo("done");
         }
     }

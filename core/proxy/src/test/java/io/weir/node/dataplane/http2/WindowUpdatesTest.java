@@ -64,8 +64,7 @@ class WindowUpdatesTest {
             int stream = client.request("POST", "/", false);
             String part = "x".repeat(16 * 1024);
             for (int i = 0; i < 10_000 && client.windowOf(stream) < 256 * 1024; i++) {
-                client.data(stream, false, part);
-                client.awaitWindow(stream, part.length());
+                client.upload(stream, false, part);
             }
             assertThat(client.windowOf(stream)).isGreaterThanOrEqualTo(256 * 1024);
         }
