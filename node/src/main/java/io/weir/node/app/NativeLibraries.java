@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,9 +70,10 @@ final class NativeLibraries {
     }
 
     private static boolean canLoadFrom(Path folder) {
-        Path probe = folder.resolve("weir-" + ProcessHandle.current().pid() + ".probe");
+        // Nodes may share a process, and containers that share the folder may have the same process id.
+        Path probe = folder.resolve(
+                "weir-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".probe");
         try {
-            Files.deleteIfExists(probe);
             Files.createFile(probe, PrivateFiles.executable(probe));
             // The kernel's check also covers mount options.
             boolean executable = Files.isExecutable(probe);

@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,5 +42,18 @@ final class NativeLibrariesTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("/proc/self")
                 .hasMessageContaining("-Djava.io.tmpdir=FOLDER");
+    }
+
+    @Test
+    void nodesThatStartTogetherAllChooseTheTemporaryFolder(@TempDir Path temporary) throws Exception {
+        Callable<Path> choice = () -> NativeLibraries.folder(temporary, temporary.resolve("data"));
+        ExecutorService nodes = Executors.newFixedThreadPool(5);
+        try {
+            for (Future<Path> chosen : nodes.invokeAll(Collections.nCopies(2_000, choice))) {
+                assertThat(chosen.get()).isEqualTo(temporary);
+            }
+        } finally {
+            nodes.shutdown();
+        }
     }
 }
