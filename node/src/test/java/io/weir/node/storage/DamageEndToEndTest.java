@@ -275,6 +275,10 @@ class DamageEndToEndTest {
                 "pekko.cluster.distributed-data.weir.snapshot-every=16");
         boolean filled = false;
         try {
+            // The node writes this file only while its configuration file is the one in force.
+            Await.until(
+                    () -> "the first configuration is recorded",
+                    () -> Files.exists(data(0).resolve("applied-document")));
             cluster.configure(DOCUMENT.formatted(Sha256.hex("second")));
             Files.writeString(
                     folder.resolve("many.csv"),
