@@ -97,7 +97,9 @@ public final class FrozenFetchScenario {
 
     private static long pauses(ProcessCluster cluster) {
         return IntStream.range(0, 3)
-                .mapToLong(node -> new PauseReports(cluster.log(node)).next().size())
-                .sum();
+                .boxed()
+                .flatMap(node -> new PauseReports(cluster.log(node)).next().stream())
+                .filter(pause -> !pause.isolated())
+                .count();
     }
 }
