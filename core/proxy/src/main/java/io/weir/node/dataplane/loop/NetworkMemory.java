@@ -8,8 +8,10 @@ import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.internals.netty.SmallBuffers;
 import io.weir.node.support.LogThrottle;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +36,7 @@ public class NetworkMemory extends PooledByteBufAllocator {
     private final AtomicLong windows = new AtomicLong();
     private final AtomicLong external = new AtomicLong();
     private final AtomicLong sampledAt = new AtomicLong(System.nanoTime() - SAMPLE_NANOS);
-    private volatile Level level = Level.PLENTY;
+    private final AtomicReference<Sample> newest = new AtomicReference<>(new Sample(sampledAt.get(), Level.PLENTY));
     private final LogThrottle warnings = new LogThrottle();
     private final int maxSmallBuffers;
     private final List<SmallBuffers> allSmall = new CopyOnWriteArrayList<>();
@@ -52,6 +54,8 @@ public class NetworkMemory extends PooledByteBufAllocator {
             allSmall.remove(own);
         }
     };
+
+    private record Sample(long nanos, Level level) {}
 
     /** How much of the budget is in use. */
     public enum Level {
@@ -128,14 +132,16 @@ public class NetworkMemory extends PooledByteBufAllocator {
         long now = System.nanoTime();
         long before = sampledAt.get();
         if (now - before >= SAMPLE_NANOS && sampledAt.compareAndSet(before, now)) {
-            sample();
+            sample(now);
         }
-        return level;
+        return Objects.requireNonNull(newest.get()).level;
     }
 
-    private void sample() {
+    private void sample(long nowNanos) {
         long used = used();
-        level = Level.of(used, limit);
+        Level level = Level.of(used, limit);
+        // A thread that was held up must not replace a newer sample.
+        newest.accumulateAndGet(new Sample(nowNanos, level), (last, next) -> next.nanos - last.nanos > 0 ? next : last);
         if (level == Level.EXHAUSTED && warnings.tryAcquire()) {
             LOG.warn(
                     "the node is low on memory: network buffers use {} of {} MiB. New requests get 503 until transfers"
