@@ -5,9 +5,10 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.RepeatedTask;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -37,11 +38,17 @@ public final class Periodic {
         return new OnDemandTask(name, interval, OnDemandTask.Scheduler.listed(timer.timers(), onThread), task);
     }
 
-    /** Sends the message once for each wake-up. */
+    /** Sends the message for each wake-up, unless it still waits in the mailbox: an actor that is behind would otherwise never catch up. */
     public static <M> OnDemandTask onDemand(ActorContext<M> actor, String name, Duration interval, M tick) {
-        ActorRef<M> self = actor.getSelf();
+        AtomicBoolean waits = new AtomicBoolean();
         return onDemand(actor.getSystem(), name, interval, () -> {
-            self.tell(tick);
+            if (!waits.getAndSet(true)) {
+                // The function runs when the actor takes the message.
+                actor.pipeToSelf(CompletableFuture.completedFuture(tick), (same, never) -> {
+                    waits.set(false);
+                    return tick;
+                });
+            }
             return false;
         });
     }

@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -231,7 +232,7 @@ class ClusterHealthTest {
     private final class Node {
         private final EndpointStatuses statuses = new EndpointStatuses();
         private final ClusterHealth health;
-        private final int many;
+        private final List<EndpointStatus> many;
         private final AtomicReference<List<EndpointObservation>> served = new AtomicReference<>(List.of());
         private volatile int inFlight;
         private volatile Runnable inFlightChanged = () -> {};
@@ -244,7 +245,9 @@ class ClusterHealthTest {
 
         /** @param many endpoints of another upstream, each probed by one node */
         Node(InProcessCluster cluster, int index, int many) {
-            this.many = many;
+            this.many = IntStream.range(0, many)
+                    .mapToObj(i -> statuses.of("many", manyId(i)))
+                    .toList();
             Snapshots snapshots = new Snapshots();
             Probes probes = new Probes() {
                 @Override
@@ -321,19 +324,16 @@ class ClusterHealthTest {
         }
 
         Set<String> unusable() {
-            Set<String> unusable = new HashSet<>();
-            for (int i = 0; i < many; i++) {
-                if (!statuses.of("many", manyId(i)).usable()) {
-                    unusable.add(manyId(i));
-                }
-            }
-            return unusable;
+            return many.stream()
+                    .filter(status -> !status.usable())
+                    .map(EndpointStatus::endpoint)
+                    .collect(Collectors.toSet());
         }
 
         private Snapshot snapshot() {
             List<HostPort> orders =
                     List.of(new HostPort("127.0.0.1", 1), new HostPort("127.0.0.1", 2), new HostPort("127.0.0.1", 3));
-            List<HostPort> others = IntStream.range(0, many)
+            List<HostPort> others = IntStream.range(0, many.size())
                     .mapToObj(i -> new HostPort(manyId(i).replace(":8080", ""), 8080))
                     .toList();
             return new Snapshot(
