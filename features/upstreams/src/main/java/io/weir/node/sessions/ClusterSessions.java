@@ -336,12 +336,20 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         boolean unknown = lost == null && cache.peek(session, System.nanoTime()) == null;
         var proposal = new SessionMessage.Session(upstream, key, wanted, idle);
         (unknown ? orCopy(reply, session, proposal) : reply).whenComplete((assigned, failure) -> {
-            if (failure == null) {
+            if (failure == null && isReply(reply.toCompletableFuture(), assigned)) {
                 cache.put(session, assigned.endpoint(), idleNanos(session), System.nanoTime());
+            } else if (failure == null) {
+                keepForNextOwner(session, assigned.endpoint());
             }
             String endpoint = failure == null ? assigned.endpoint() : withoutOwner(session, wanted, lost, isGuess);
             loop.execute(() -> then.accept(endpoint));
         });
+    }
+
+    private static boolean isReply(CompletableFuture<SessionMessage.Assigned> owner, SessionMessage.Assigned assigned) {
+        return owner.isDone()
+                && !owner.isCompletedExceptionally()
+                && owner.join().equals(assigned);
     }
 
     @Override
@@ -395,9 +403,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     /** The owner gets it from this cache, as an assignment that is in use, and corrects it if it has another. */
     private void keepForNextOwner(SessionKey session, String endpoint) {
-        long now = System.nanoTime();
-        cache.put(session, endpoint, idleNanos(session), now);
-        cache.use(session, now + 1);
+        cache.put(session, endpoint, idleNanos(session), System.nanoTime());
+        cache.reportSoon(session);
     }
 
     private long idleNanos(SessionKey session) {

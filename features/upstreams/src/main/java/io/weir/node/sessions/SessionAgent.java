@@ -80,6 +80,8 @@ final class SessionAgent {
                 endpoint = proposed.endpoint();
                 if (copies.admit(key)) {
                     copies.keep(proposed);
+                    // A proposal that a partition has delayed may have lost already.
+                    cache.reportSoon(key);
                 }
             }
             if (endpoint != null) {

@@ -88,6 +88,15 @@ final class SessionCache {
         return entry;
     }
 
+    /** Makes the next report of used sessions name this one, so that its owner adopts or corrects it. */
+    void reportSoon(SessionKey key) {
+        Entry entry = mapOf(key).get(key);
+        if (entry != null) {
+            entry.reportedNanos = entry.usedNanos - 1;
+            onUse.run();
+        }
+    }
+
     /** Marks the sessions of a recovered endpoint for revalidation with their owners. */
     void markForRevalidation(String upstream, String endpoint) {
         forEachEntry((key, entry) -> {

@@ -222,6 +222,35 @@ class ClusterSessionsTest {
     }
 
     @Test
+    void aProposalThatArrivesAfterTheOwnersChoiceIsCorrectedWithoutARequest(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            assign(start(cluster, 0, directory), "k", "first:1", null);
+            // An edge node that starts later has no copy, like a core node that the owner could not reach.
+            ActorSystem<Void> system = cluster.startEdge(0);
+            Path file = directory.resolve("edge");
+            ClusterSessions late = ClusterSessions.start(system, ClusterCalls.start(system), upstream -> 600_000, file);
+            Await.until(() -> "it has joined", () -> Members.of(system).count() == 2);
+            CompletableFuture<SessionNodes> itself = new CompletableFuture<>();
+            Services.subscribe(system, SessionAgent.KEY, found -> found.stream()
+                    .filter(agent -> agent.path().address().hasLocalScope())
+                    .forEach(agent -> itself.complete(new SessionNodes(List.of(agent), List.of()))));
+
+            assertThat(new SessionArbiter(system, itself::join, () -> Duration.ZERO)
+                            .choose(new SessionMessage.Session("u", "k", "second:1", 600_000))
+                            .toCompletableFuture()
+                            .join())
+                    .isEqualTo("second:1");
+            // To ask the cache would count as a use.
+            Await.until(() -> "it follows the owner", () -> {
+                late.save();
+                SessionCopies.Copy copy =
+                        SessionFile.open(file).find(new SessionKey("u", "k"), System.currentTimeMillis());
+                return copy != null && copy.endpoint().equals("first:1");
+            });
+        }
+    }
+
+    @Test
     void aCoreNodeThatJoinsGetsTheSessionsFromBeforeItsStart(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ClusterSessions first = start(cluster, 0, directory);
