@@ -27,6 +27,7 @@ public final class Namespaces implements AutoCloseable {
     private static final List<String> UNSHARE = List.of("unshare", "--map-root-user", "--net");
     private static final Path OWN = Path.of("/proc/self/ns/net");
     private static final String OUTSIDE = "weir.outer-namespace";
+    private static final String UNCAUGHT = "Exception in thread \"main\"";
     private static final String THROUGH_LINK = "priority 2 table 100";
 
     /** One process holds the namespace of each host. */
@@ -55,7 +56,7 @@ public final class Namespaces implements AutoCloseable {
         return failure(command);
     }
 
-    /** Runs a main class of the tests as the router, and fails with its output if it fails. */
+    /** Runs a main class of the tests as the router, prints its output, and fails if it fails. */
     public static void run(Class<?> main, Path log, String... arguments) throws IOException, InterruptedException {
         run(UNSHARE, main, log, arguments);
     }
@@ -78,8 +79,13 @@ public final class Namespaces implements AutoCloseable {
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         Process router = builder.start();
         try {
-            assertThat(router.waitFor()).as(() -> read(log)).isZero();
-            System.out.print(read(log));
+            int status = router.waitFor();
+            String output = read(log);
+            System.out.print(output);
+            // A summary shows only the first lines of a failure.
+            assertThat(status)
+                    .as(() -> output.substring(Math.max(0, output.lastIndexOf(UNCAUGHT))))
+                    .isZero();
         } finally {
             router.descendants().forEach(ProcessHandle::destroyForcibly);
             router.destroyForcibly();
