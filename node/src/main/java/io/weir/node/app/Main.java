@@ -13,6 +13,7 @@ import io.weir.node.app.demo.DemoCommand;
 import io.weir.node.audit.AuditCheck;
 import io.weir.node.certificates.local.CertCommand;
 import io.weir.node.plugins.Plugins;
+import io.weir.node.support.NodeEnvironment;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
 import java.io.IOException;
@@ -75,6 +76,11 @@ public final class Main {
 
     /** Exits with the command's status: 0 success, 1 failure, 2 usage error. */
     public static void main(String[] args) {
+        run(args, NodeEnvironment.ofProcess());
+    }
+
+    /** @param environment that of {@code weir node} */
+    static void run(String[] args, NodeEnvironment environment) {
         usePoolForFutures();
         lookUpNamesAgain();
         NetworkBudget.takeOver();
@@ -83,7 +89,7 @@ public final class Main {
         if (args.length > 0 && args[0].equals("node")) {
             Preload.startControlPlane();
             // Otherwise picocli would first inspect all other commands.
-            System.exit(new CommandLine(new NodeCommand())
+            System.exit(new CommandLine(new NodeCommand(environment))
                     .setCommandName("weir node")
                     .execute(Arrays.copyOfRange(args, 1, args.length)));
         }

@@ -53,6 +53,16 @@ final class NodeCommand implements Callable<Integer> {
                     "Forms a cluster without the other seeds: for the last node that is left. No other node may run.")
     private boolean formCluster;
 
+    private final NodeEnvironment environment;
+
+    NodeCommand() {
+        this(NodeEnvironment.ofProcess());
+    }
+
+    NodeCommand(NodeEnvironment environment) {
+        this.environment = environment;
+    }
+
     /** Returns when the node has stopped or failed to start. */
     @Override
     public Integer call() {
@@ -60,7 +70,7 @@ final class NodeCommand implements Callable<Integer> {
         EssentialThreads.endProcessOnFailure();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> LoggerFactory.getLogger(NodeCommand.class)
                 .error("a task of the thread {} failed", thread.getName(), failure));
-        return run(NodeEnvironment.ofProcess(), System.err::println, NodeCommand::handleSignals);
+        return run(System.err::println, NodeCommand::handleSignals);
     }
 
     private static void handleSignals(NodeProcess node) {
@@ -77,7 +87,7 @@ final class NodeCommand implements Callable<Integer> {
      * @param errors gets the reasons why it cannot start
      * @param beforeStart gets the node if its settings are valid
      */
-    int run(NodeEnvironment environment, Consumer<String> errors, Consumer<NodeProcess> beforeStart) {
+    int run(Consumer<String> errors, Consumer<NodeProcess> beforeStart) {
         try {
             NodeSettings settings = NodeSettingsReader.read(
                     SettingSources.of(Optional.ofNullable(config), sets, environment.variables()));

@@ -49,19 +49,20 @@ public final class EmbeddedNode implements TestNode {
         List<String> arguments = new ArrayList<>(options);
         // Otherwise the node of a crash would leave the cluster in order.
         arguments.addAll(List.of("--set", "pekko.coordinated-shutdown.run-by-actor-system-terminate=off"));
-        NodeCommand command = CommandLine.populateCommand(new NodeCommand(), arguments.toArray(String[]::new));
         EmbeddedNode node = new EmbeddedNode(log, disconnect);
         NodeEnvironment environment =
                 new NodeEnvironment(clock, variables, exit -> new Thread(() -> node.halt(exit, true)).start());
-        new Thread(() -> node.run(command, environment), "embedded-node").start();
+        NodeCommand command =
+                CommandLine.populateCommand(new NodeCommand(environment), arguments.toArray(String[]::new));
+        new Thread(() -> node.run(command), "embedded-node").start();
         return node;
     }
 
-    private void run(NodeCommand command, NodeEnvironment environment) {
+    private void run(NodeCommand command) {
         log.followThisThread();
         int exit = 1;
         try {
-            exit = command.run(environment, log::println, started -> process.complete(Optional.of(started)));
+            exit = command.run(log::println, started -> process.complete(Optional.of(started)));
         } finally {
             process.complete(Optional.empty());
             returned.complete(exit);

@@ -103,8 +103,8 @@ class ProcessKubernetesTest {
                         "weir.kubernetes.service=weir/weir",
                         EDGE + ":weir.node.role=edge"));
                 // The nodes become ready without a configuration file, a Gateway or even its definition.
-                try (ProcessCluster cluster =
-                        ProcessCluster.start(folder.resolve("weir"), NODES, "", settings.toArray(String[]::new))) {
+                try (ProcessCluster cluster = ProcessCluster.startWithTestClock(
+                        folder.resolve("weir"), NODES, "", settings.toArray(String[]::new))) {
                     new Cases(folder, api, cluster).run();
                 }
                 settings.removeIf(setting -> setting.startsWith(EDGE + ":"));
@@ -138,7 +138,8 @@ class ProcessKubernetesTest {
             String rule =
                     "[{ op: test, path: /rules/4/apiGroups, value: [weir.io] }, { op: replace, path: /rules/4/resources, value: [%s] }]";
             api.patch(role, rule.formatted("nothing"));
-            try (ProcessCluster node = ProcessCluster.start(folder.resolve("restricted"), 1, "", settings)) {
+            try (ProcessCluster node =
+                    ProcessCluster.startWithTestClock(folder.resolve("restricted"), 1, "", settings)) {
                 Await.until(() -> "the class is accepted", () -> api.get(
                                 "/apis/gateway.networking.k8s.io/v1/gatewayclasses/late")
                         .path("status")

@@ -82,7 +82,7 @@ class ProcessPluginTest {
             Files.copy(example, buildBad(node).resolveSibling("tenant.jar"));
         }
         assertThat(tool("schema", "--plugins", plugins(0).toString())).contains("\"tenant\"", "\"suspended\"");
-        try (ProcessCluster cluster = ProcessCluster.start(
+        try (ProcessCluster cluster = ProcessCluster.startWithTestClock(
                 folder,
                 3,
                 DOCUMENT,

@@ -2,6 +2,7 @@ package io.weir.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.app.Main;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,11 +37,15 @@ public final class JvmChild implements TestNode {
     }
 
     /** @param wrapper a command that becomes the JVM, such as {@code nsenter} */
-    static JvmChild start(List<String> wrapper, String role, Path log, List<String> arguments) {
+    private static JvmChild start(List<String> wrapper, String role, Path log, List<String> arguments) {
+        return start(wrapper, Main.class, role, log, arguments);
+    }
+
+    static JvmChild start(List<String> wrapper, Class<?> main, String role, Path log, List<String> arguments) {
         // The archive is made for a node's flags. A demo passes it on to its nodes.
         String archive = role.equals("node") ? TestHome.ARCHIVE_FLAG : "-Dweir.archive=" + TestHome.ARCHIVE_FLAG;
         TestKind.PROCESS.requireTag();
-        ProcessBuilder builder = TestHome.command(role, archive, arguments)
+        ProcessBuilder builder = TestHome.command(main, role, archive, arguments)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.command().addAll(0, wrapper);
         try {

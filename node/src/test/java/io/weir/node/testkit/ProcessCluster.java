@@ -1,5 +1,7 @@
 package io.weir.node.testkit;
 
+import io.weir.node.app.Main;
+import io.weir.node.app.TestClockMain;
 import io.weir.policy.api.testkit.Await;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ public final class ProcessCluster extends NodeCluster {
 
     private final Map<Integer, String> releases = new ConcurrentHashMap<>();
     private @Nullable Namespaces network;
+    private Class<?> main = Main.class;
 
     private ProcessCluster(Path folder, int size, boolean tls, String... settings) {
         super(folder, size, tls, settings);
@@ -25,6 +28,13 @@ public final class ProcessCluster extends NodeCluster {
     /** Starts nodes 0 to size - 1 and waits until all are ready. {@link NodeCluster} explains the arguments. */
     public static ProcessCluster start(Path folder, int size, String document, String... settings) {
         return new ProcessCluster(folder, size, false, settings).start(document);
+    }
+
+    /** The same, with nodes that miss no deadline because the machine is slow. Prefer it if no node is frozen or cut off. */
+    public static ProcessCluster startWithTestClock(Path folder, int size, String document, String... settings) {
+        ProcessCluster cluster = new ProcessCluster(folder, size, false, settings);
+        cluster.main = TestClockMain.class;
+        return cluster.start(document);
     }
 
     /** The same, with nodes of another release until they are {@link #update updated}. */
@@ -115,7 +125,7 @@ public final class ProcessCluster extends NodeCluster {
         arguments.addAll(options);
         String release = releases.get(node);
         return release == null
-                ? JvmChild.start(wrapper, "node", log, arguments)
+                ? JvmChild.start(wrapper, main, "node", log, arguments)
                 : JvmChild.startRelease(wrapper, release, log, arguments);
     }
 }

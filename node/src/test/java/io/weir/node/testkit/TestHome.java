@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.node.app.Main;
 import io.weir.policy.api.testkit.Scale;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -52,14 +53,14 @@ final class TestHome {
     private TestHome() {}
 
     /** The command that runs {@code weir ARGUMENTS...} with the JVM flags of a role, and one more. */
-    static ProcessBuilder command(String role, String flag, List<String> arguments) {
+    static ProcessBuilder command(Class<?> main, String role, String flag, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + FOLDER.resolve("jvm/" + role + ".args"),
                 JIT_FLAG,
                 flag,
                 "-Dweir.home=" + FOLDER,
-                "io.weir.node.app.Main"));
+                main.getName()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("CLASSPATH", CLASS_PATH);
@@ -144,7 +145,7 @@ final class TestHome {
         Path log = FOLDER.resolve("prepare.log");
         Files.deleteIfExists(archive);
         // If this fails, nodes only start more slowly.
-        command("node", "-XX:ArchiveClassesAtExit=" + archive, List.of("prepare"))
+        command(Main.class, "node", "-XX:ArchiveClassesAtExit=" + archive, List.of("prepare"))
                 .redirectOutput(log.toFile())
                 .start()
                 .onExit()

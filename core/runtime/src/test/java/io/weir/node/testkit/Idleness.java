@@ -26,7 +26,6 @@ public final class Idleness {
     /** A JVM under full load is never idle, and its waits have to end too. */
     private static final long MAX_WAIT_NANOS = 45_000_000_000L;
 
-    private static final File THREADS = new File("/proc/self/task");
     private static final int MAX_SUSPECTS = 12;
     /** The files of the threads that were last seen busy. To read those of all threads costs milliseconds. */
     private static final Deque<File> SUSPECTS = new ArrayDeque<>();
@@ -36,6 +35,9 @@ public final class Idleness {
     /** The time of the earliest among the latest idle samples. */
     private static volatile long sinceNanos = System.nanoTime() - MAX_WAIT_NANOS;
 
+    /** Its children count too, because the engines of the firewall are processes. */
+    private static volatile ProcessHandle watched = ProcessHandle.current();
+
     static {
         Thread watcher = new Thread(null, Idleness::watch, "test-idleness", 0, false);
         watcher.setDaemon(true);
@@ -43,6 +45,11 @@ public final class Idleness {
     }
 
     private Idleness() {}
+
+    /** For a node that is a process of its own. It may wait for the test, and for the other processes that the test has started. */
+    public static void watchParent() {
+        watched = ProcessHandle.current().parent().orElseThrow();
+    }
 
     /** Whether the JVM has been idle for long enough during this latest period. Never blocks. */
     public static boolean isSeenWithin(long nanos) {
@@ -81,19 +88,18 @@ public final class Idleness {
         }
     }
 
-    /** Its children count too, because the engines of the firewall are processes. Without {@code /proc}, it always counts as idle. */
+    /** Without {@code /proc}, it always counts as idle. */
     private static boolean isIdle(String self) {
         return SUSPECTS.stream().noneMatch(Idleness::isBusy)
-                && isIdle(THREADS, self)
-                && ProcessHandle.current()
-                        .children()
-                        .allMatch(child -> isIdle(new File("/proc/" + child.pid() + "/task"), self));
+                && isIdle(watched, self)
+                && watched.children().allMatch(child -> isIdle(child, self));
     }
 
-    private static boolean isIdle(File process, String self) {
-        String[] threads = process.list();
+    private static boolean isIdle(ProcessHandle process, String self) {
+        File folder = new File("/proc/" + process.pid() + "/task");
+        String[] threads = folder.list();
         for (int i = 0; threads != null && i < threads.length; i++) {
-            File thread = new File(process, threads[i] + "/stat");
+            File thread = new File(folder, threads[i] + "/stat");
             if (!threads[i].equals(self) && isBusy(thread)) {
                 SUSPECTS.remove(thread);
                 SUSPECTS.addFirst(thread);
