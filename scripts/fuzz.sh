@@ -85,7 +85,7 @@ run_fuzz() {
     [ -n "$chosen" ] ||
         fail "there is no fuzz target '$wanted'. Targets: $(echo "$fuzz_targets" | cut -d ' ' -f 1 | paste -s -d ' ' -)"
     find_java
-    find_maven
+    prepare_maven
     cd "$root"
     jazzer_version=$(sed -n 's:.*<jazzer.version>\(.*\)</jazzer.version>.*:\1:p' pom.xml)
     jars=$root/target/fuzz/jazzer-$jazzer_version

@@ -13,13 +13,14 @@ named_tests() {
     done
 }
 
-# The changed test classes, and the quick tests in the packages of all changed sources.
+# The changed test classes, and the quick tests in the packages of all changed sources. For other files, those of their module.
 changed_tests() {
-    { git diff --name-only HEAD; git ls-files --others --exclude-standard; } | grep '/src/' | while read -r file; do
+    { git diff --name-only --no-renames HEAD; git ls-files --others --exclude-standard; } |
+        sed 's:/pom\.xml$:/src/pom.xml:' | grep '/src/' | while read -r file; do
         case $file in *Test.java) [ ! -f "$file" ] || echo "$file" ;; esac
         package=$(dirname -- "$file" | sed 's:/src/main/:/src/test/:')
         case $file in *.java) found=$(quick_tests "$package" -maxdepth 1 2>/dev/null) ;; *) found= ;; esac
-        echo "${found:-$(quick_tests "${file%%/src/*}/src")}"
+        echo "${found:-$(quick_tests "${file%%/src/*}/src" 2>/dev/null)}"
     done
 }
 
@@ -43,7 +44,7 @@ run_fast_tests() {
         tests=$(quick_tests "$module/src")
     fi
     if [ -z "$tests" ]; then
-        echo "weir: no tests to run: no source has changed since the last commit." >&2
+        echo "weir: no tests to run: no file of a module with quick tests has changed since the last commit." >&2
         exit 0
     fi
     # shellcheck disable=SC2046
@@ -62,12 +63,23 @@ run_classes() {
 
 prepare_tests() {
     find_java
-    find_maven
+    prepare_maven
     cd "$root"
+    reject_misnamed_tests
     reports=$root/target/test-reports
     rm -rf "$reports" node/target/faults/*/report.txt
     mkdir -p "$reports"
     make_scratch
+}
+
+# Tests are found by the name of their class, so those in any other would never run.
+reject_misnamed_tests() {
+    # shellcheck disable=SC2013
+    for file in $(grep -rlE --include='*.java' --exclude='*Test.java' '^ +@(EveryTransport|[A-Za-z]*Test|TestFactory|TestTemplate)\b' \
+        -- */src/test core/*/src/test features/*/src/test); do
+        grep -qE '^(@Tag\("on-request"\)|(public )?(abstract class|interface) )' "$file" ||
+            fail "$file has tests that would never run (expected a name that ends with Test, or @Tag(\"on-request\"))"
+    done
 }
 
 # maven_for_tests FOLDER ARGUMENT...: builds into that folder of each module, and writes the class path of its tests there.
@@ -89,7 +101,7 @@ find_class_path() {
 # suite ARGUMENT...: see Suite.java. WEIR_TEST_OPTS has more flags for the JVMs, such as -Dweir.seed=7.
 suite() {
     # shellcheck disable=SC2086
-    (cd "$root/node" && "$java" "@$root/.mvn/test-jvm.args" "-Djava.io.tmpdir=$scratch" ${property:+"$property"} ${WEIR_TEST_OPTS:-} \
+    (cd "$root/node" && exec "$java" "@$root/.mvn/test-jvm.args" "-Djava.io.tmpdir=$scratch" ${property:+"$property"} ${WEIR_TEST_OPTS:-} \
         -cp "$class_path" io.weir.suite.Suite "$reports" "$@" </dev/null)
 }
 
@@ -111,6 +123,12 @@ make_scratch() {
         scratch=$(mktemp -d "${TMPDIR:-/tmp}/weir.XXXX")
     fi
     trap 'rm -rf "$scratch"' EXIT
+    # After a signal, no trap runs. A trap for the signal would wait for the end of the tests.
+    (
+        trap '' HUP TERM
+        while [ -d "$scratch" ] && kill -0 $$; do sleep 1; done
+        [ ! -d "$scratch" ] || { sleep 2 && rm -rf "$scratch"; }
+    ) </dev/null >/dev/null 2>&1 &
 }
 
 faketime_library() {
@@ -356,7 +374,7 @@ run_all_tests() {
         BEGIN { printf "\n%-18s %-8s %12s %8s %6s\n", "step", "result", "time", "CPU s", "JVMs" }
         { row($1, $2, $3, $4, $5); seconds += $3; cpu += $4; jvms += $5; if ($2 != "passed") failed = 1 }
         END { row("all", failed ? "FAILED" : "passed", seconds, cpu, jvms) }'
-    echo "The output and the time of each class are in target/test-reports."
+    [ $status = 2 ] || echo "The output and the time of each class are in target/test-reports."
     [ $status = 0 ]
 }
 
@@ -385,13 +403,13 @@ run_tests() {
         ;;
     --fuzz)
         shift
-        . "$root/scripts/fuzz.sh"
+        . "$scripts/fuzz.sh"
         run_fuzz "$@"
         exit
         ;;
     esac
     case $* in
     '' | --all | --long) run_all_tests "$@" ;;
-    *) fail "usage: weir test [--all | --long], or see weir --help" ;;
+    *) misused "test has no option '$*'" ;;
     esac
 }

@@ -61,7 +61,11 @@ final class Suite {
                 .map(worker -> CompletableFuture.runAsync(() -> work(worker), task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new));
         Set<ProcessHandle> known = new HashSet<>();
+        Optional<ProcessHandle> launcher = ProcessHandle.current().parent();
         while (!all.isDone()) {
+            if (!ProcessHandle.current().parent().equals(launcher)) {
+                abandon();
+            }
             // Each look reads the state of all processes, so the workers are only asked if there is a new one.
             if (known.addAll(ProcessHandle.current()
                     .descendants()
@@ -72,6 +76,12 @@ final class Suite {
             Thread.sleep(LOOK_MILLIS);
         }
         all.join();
+    }
+
+    /** A signal has ended the launcher alone, and nobody waits for the result. */
+    private static void abandon() {
+        ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().halt(1);
     }
 
     private void work(WorkerProcess worker) {

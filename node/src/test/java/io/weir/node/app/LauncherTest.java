@@ -78,6 +78,19 @@ class LauncherTest {
         assertThat(folder.resolve("installed")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @CsvSource({"build --hlep, --hlep", "test --fsat, --fsat", "bench plian, plian"})
+    void aMistypedArgumentIsNamedBeforeAnythingIsBuiltOrInstalled(String command, String typo) throws Exception {
+        for (String program : List.of("apt-get", "mvn")) {
+            script("bin/" + program, "touch '" + folder + "/called'; exit 1");
+        }
+        Outcome outcome =
+                run(ROOT.resolve("weir"), Map.of("PATH", folder.resolve("bin") + ":/usr/bin:/bin"), command.split(" "));
+        assertThat(outcome.status()).isEqualTo(2);
+        assertThat(outcome.output()).contains("'" + typo + "'");
+        assertThat(folder.resolve("called")).doesNotExist();
+    }
+
     @Test
     void anUnknownCommandIsNamed() throws Exception {
         Outcome outcome = run(distribution(), Map.of(), "dance");

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Timeout;
 /** For {@code ./weir test --faults}: real processes, judged with all times. Its name keeps it out of other builds. */
 @Tag("faults")
 @Tag("process")
+@Tag("on-request")
 class RequestedRun {
 
     /** {@code weir.faults} has the name of a scenario, or {@code schedule SEED MINUTES [regions]}. */

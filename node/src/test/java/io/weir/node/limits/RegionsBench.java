@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./weir bench regions}: a core node and an edge node in each of three regions. It is not part of the test suite. */
 @Tag("process")
+@Tag("on-request")
 class RegionsBench {
     private static final Path REPORT = Path.of("target/regions.txt");
     private static final String MISSED = "MISSED";

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of the test suite, and needs the history of the repository. {@code docs/dev/releases.md} has the command.
  */
 @Tag("process")
+@Tag("on-request")
 class StoredDataWriter {
     private static final Instant END_OF_MAY = Instant.parse("2026-05-31T12:00:00Z");
 
