@@ -75,7 +75,7 @@ prepare_tests() {
 # Tests are found by the name of their class, so those in any other would never run.
 reject_misnamed_tests() {
     # shellcheck disable=SC2013
-    for file in $(grep -rlE --include='*.java' --exclude='*Test.java' '^ +@(EveryTransport|[A-Za-z]*Test|TestFactory|TestTemplate)\b' \
+    for file in $(grep -rlE --include='*.java' --exclude='*Test.java' '^ +@(EveryTransport|(Parameterized|Repeated)?Test|TestFactory|TestTemplate)\b' \
         -- */src/test core/*/src/test features/*/src/test); do
         grep -qE '^(@Tag\("on-request"\)|(public )?(abstract class|interface) )' "$file" ||
             fail "$file has tests that would never run (expected a name that ends with Test, or @Tag(\"on-request\"))"

@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,8 @@ import java.util.Objects;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -90,11 +93,22 @@ final class Worker {
         String[] parts = name.split("#", 2);
         Class<?> type = TestClasses.load(parts[0]);
         return parts.length == 1
-                ? List.of(DiscoverySelectors.selectClass(type))
+                ? withStaticTestClasses(type)
+                        .map(DiscoverySelectors::selectClass)
+                        .toList()
                 : Stream.of(type.getDeclaredMethods())
                         .filter(method -> method.getName().equals(parts[1]))
                         .map(method -> DiscoverySelectors.selectMethod(type, method))
                         .toList();
+    }
+
+    /** JUnit itself looks only into the nested classes that are not static. */
+    private static Stream<Class<?>> withStaticTestClasses(Class<?> type) {
+        Stream<Class<?>> nested = Stream.of(type.getDeclaredClasses())
+                .filter(inner -> Modifier.isStatic(inner.getModifiers()) && !Modifier.isAbstract(inner.getModifiers()))
+                .filter(inner -> Stream.of(inner.getDeclaredMethods())
+                        .anyMatch(method -> AnnotationSupport.isAnnotated(method, Testable.class)));
+        return Stream.concat(Stream.of(type), nested);
     }
 
     /** Fields 14 to 17 of the file are the times of this process and of its ended children, in hundredths of a second. */
