@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
+import io.weir.node.testkit.RsaKeys;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireClient;
@@ -26,11 +27,13 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A name passes from one customer to another on a real node. Each request for a model costs 1. */
 @Tag("cluster")
 @NeedsFeature(PORTAL)
+@ExtendWith(RsaKeys.ForProduct.class)
 class IdentityEndToEndTest {
     private static final String JSON = "application/json";
     private static final String FORMER = "acme \\(former [0-9a-f]{12}\\)";

@@ -6,6 +6,7 @@ import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Vault;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.MemoryVault;
+import io.weir.node.testkit.RsaKeys;
 import io.weir.node.testkit.Secret;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
@@ -20,10 +21,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @Tag("slow")
+@ExtendWith(RsaKeys.ForProduct.class)
 class SigningKeysTest {
     private static final TokenEndpoint ENDPOINT = new TokenEndpoint(
             "e",

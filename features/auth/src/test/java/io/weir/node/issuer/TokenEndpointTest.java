@@ -18,6 +18,7 @@ import io.weir.node.secrets.Vault;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.MemoryVault;
+import io.weir.node.testkit.RsaKeys;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestConsumers;
@@ -38,8 +39,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Tag("wire")
+@ExtendWith(RsaKeys.ForProduct.class)
 class TokenEndpointTest {
     private static final String ISSUER = "https://api.test/oauth";
     private static final String GRANT = "grant_type=client_credentials";
