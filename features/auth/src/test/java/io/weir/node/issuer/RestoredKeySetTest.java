@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
-import io.weir.node.testkit.RsaKeys;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(RsaKeys.ForProduct.class)
 class RestoredKeySetTest {
     private static GatewayConfig model(String text) {
         return Configuration.of(text).document();
