@@ -14,6 +14,7 @@ import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.WhatIfReport;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
@@ -91,17 +92,22 @@ class ExplainEndToEndTest {
         }
     }
 
-    private ExplainReport explain(String json) throws IOException {
+    private ExplainReport explain(String json) {
         HttpResponse<String> response = cluster.post(0, "/v1/explain", json.replace('\'', '"'), cluster.token());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return JSON.readValue(response.body(), ExplainReport.class);
+        try {
+            return JSON.readValue(response.body(), ExplainReport.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test
-    void predictsTheBackendsRequestAndTakesNothingFromTheLimit() throws IOException {
+    void predictsTheBackendsRequestAndTakesNothingFromTheLimit() {
         get(0, "/orders/7?a=1&key=of-acme", "X-Request-Id: one");
         int sent = backend.requests().size();
         WireMessage real = backend.requests().get(sent - 1);
+        awaitTokens(1);
         for (int i = 0; i < 3; i++) {
             ExplainReport report = explain(
                     "{'url': 'http://example.com/orders/7?a=1&key=of-acme', 'headers': {'X-Request-Id': 'one'}}");
@@ -117,7 +123,19 @@ class ExplainEndToEndTest {
                 .endsWith("\r\n\r\ngrüß");
         assertThat(backend.requests()).hasSize(sent);
         assertThat(get(1, "/orders/7?key=of-acme").status()).isEqualTo(200);
+        awaitTokens(0);
         assertThat(explain("{'url': '/orders', 'consumer': 'acme'}").status()).isEqualTo(429);
+    }
+
+    /** A leased token counts as left until its node has told the owner that it is spent. */
+    private void awaitTokens(int left) {
+        Await.result(
+                detail -> detail,
+                () -> explain("{'url': '/orders', 'consumer': 'acme'}")
+                        .policies()
+                        .get(1)
+                        .detail(),
+                detail -> detail.endsWith("; " + left + " left"));
     }
 
     @ParameterizedTest
@@ -129,8 +147,7 @@ class ExplainEndToEndTest {
                 "PUT | /orders/1 | 405 | orders | the method is not GET or POST",
                 "GET | /shop?key=wrong | 401 | canary | needs the header X-Canary=1"
             })
-    void namesTheNearestRouteAndWhyItWasPassedOver(String method, String url, int status, String route, String reason)
-            throws IOException {
+    void namesTheNearestRouteAndWhyItWasPassedOver(String method, String url, int status, String route, String reason) {
         ExplainReport report = explain("{'method': '" + method + "', 'url': '" + url + "'}");
         assertThat(report.status()).isEqualTo(status);
         assertThat(report.routes().stream().filter(one -> !one.chosen()).findFirst())
@@ -138,7 +155,7 @@ class ExplainEndToEndTest {
     }
 
     @Test
-    void showsTheCacheWithoutFillingIt() throws IOException {
+    void showsTheCacheWithoutFillingIt() {
 
         String request = "{'url': 'http://example.com/static/a'}";
         explain(request);

@@ -36,10 +36,12 @@ class JoinWatchTest {
                     .seesMajority());
             cluster.join("");
             Await.until(
-                    () -> "it is admitted", () -> Members.of(cluster.system(1)).count() == 3);
+                    () -> "it is admitted",
+                    () -> Members.of(cluster.system(0)).count() == 3
+                            && Members.of(cluster.system(1)).count() == 3);
             NodeCalls first = nodes.get(0);
             for (String id : List.of(Members.id(Members.of(cluster.system(1)).self()), "another")) {
-                assertThat(first.call(first.self(), JoinWatch.IS_MEMBER, id, Duration.ofMinutes(1))
+                assertThat(first.call(first.self(), JoinWatch.IS_MEMBER, id, Duration.ofSeconds(Await.SECONDS))
                                 .toCompletableFuture()
                                 .join())
                         .isEqualTo(!id.equals("another"));

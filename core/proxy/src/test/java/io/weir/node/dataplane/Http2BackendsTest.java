@@ -209,9 +209,10 @@ final class Http2BackendsTest {
                     assertThat(response.values("Set-Cookie")).containsExactly("a=1", "b=2");
                 }
             }
+            // A response without a body is complete for the client before the backend ends its stream.
+            Await.until(() -> "nothing is under way", () -> pair.gateway.inFlight() == 0);
             assertThat(pair.backend.accepted()).isEqualTo(1);
             assertThat(pair.frames.resets()).isEmpty();
-            assertThat(pair.gateway.inFlight()).isZero();
         }
     }
 
