@@ -3,6 +3,7 @@ package io.weir.node.testkit;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -14,6 +15,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCountUtil;
+import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,7 +54,7 @@ public final class Relays implements AutoCloseable {
 
     /** @param target where the node listens */
     void open(int node, InetSocketAddress address, int target) {
-        Channel listener = new ServerBootstrap()
+        ServerBootstrap server = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
@@ -60,9 +62,12 @@ public final class Relays implements AutoCloseable {
                     protected void initChannel(SocketChannel client) {
                         new Link(client, node, target).begin();
                     }
-                })
-                .bind(address)
-                .syncUninterruptibly()
+                });
+        // The JDK releases the port of a relay that was just closed only when its selector runs the next time.
+        Channel listener = Await.result(
+                        bound -> "listening at " + address + ": " + bound.cause(),
+                        () -> server.bind(address).awaitUninterruptibly(),
+                        ChannelFuture::isSuccess)
                 .channel();
         onLoop(() -> listeners.put(node, listener));
     }
