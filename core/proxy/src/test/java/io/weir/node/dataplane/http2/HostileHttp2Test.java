@@ -68,7 +68,8 @@ class HostileHttp2Test {
                     : request.start().contains("/small") ? 10_000 : 5;
             return TestBackend.ok("x".repeat(size));
         }));
-        gateway = gateway("timeouts: { idle: 60s }");
+        // The canary is unused while the tests of the other gateway run.
+        gateway = gateway("timeouts: { idle: 1h }");
         hasty = gateway("timeouts: { head: 700ms, idle: 1s, body: 700ms }");
         canary = FrameClient.plain(gateway.address("public")).sync();
     }

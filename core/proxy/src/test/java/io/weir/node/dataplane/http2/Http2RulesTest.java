@@ -43,7 +43,7 @@ class Http2RulesTest {
         backend = TestBackend.playing(connection -> connection.answerAll(
                 request -> request.start().contains("/wait") ? "" : TestBackend.ok(request.body())));
         gateway = TestGateway.start(Documents.to(backend)
-                .listener("protocols: [http/1.1, h2c], limits: { streams: 4, head: 4KiB }")
+                .listener("protocols: [http/1.1, h2c], limits: { streams: 4, head: 4KiB }, timeouts: { idle: 1h }")
                 .toString());
         canary = client().sync();
     }

@@ -136,7 +136,7 @@ class Http3ConnectionsTest {
             assertThatThrownBy(h3::client).isInstanceOf(java.util.concurrent.CompletionException.class);
             assertThat(drained).isNotDone();
             assertThat(running.data(BODY).end().response().body()).isEqualTo("a" + BODY);
-            assertThat(drained).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(drained).succeedsWithin(Duration.ofSeconds(Await.SECONDS));
         }
     }
 
@@ -189,8 +189,11 @@ class Http3ConnectionsTest {
             Await.until(() -> "the timeout", () -> h3.gateway.handshakes().contains(TlsHandshakeOutcome.GONE));
             h3.listener("timeouts: { head: 2m }");
 
-            for (int i = 0; i < QuicSocket.MAX_UNPROVEN_HANDSHAKES + 8; i++) {
+            for (int i = 1; i <= QuicSocket.MAX_UNPROVEN_HANDSHAKES + 8; i++) {
                 sendOnlyInitial(silent, h3.address());
+                // The socket drops packets if they come faster than the loop reads them.
+                int begun = Math.min(i, QuicSocket.MAX_UNPROVEN_HANDSHAKES);
+                Await.until(() -> begun + " handshakes", () -> h3.gateway.connections() == begun);
             }
 
             try (UdpRelay relay = new UdpRelay(h3.address(), 0, 0);

@@ -37,7 +37,7 @@ class Http3RulesTest {
     @BeforeAll
     static void start() {
         logged = Logged.of("io");
-        h3 = new Http3Gateway();
+        h3 = new Http3Gateway().listener("timeouts: { idle: 1h }");
         shared = h3.client();
     }
 
