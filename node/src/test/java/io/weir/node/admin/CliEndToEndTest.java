@@ -338,7 +338,7 @@ class CliEndToEndTest {
                 () -> get(2, "/hello/new", "").status() == 200
                         && out.toString(UTF_8).contains("/hello/new"));
         change("token revoke reader --yes");
-        assertThat(following.get(1, TimeUnit.MINUTES)).isEqualTo(2);
+        assertThat(following.get(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo(2);
     }
 
     @Test

@@ -146,7 +146,8 @@ class ProcessPackageTest {
                 assertThat(client.get("/").body()).isEqualTo("Weir is running.\n");
             }
             node.destroy();
-            assertThat(node.onExit().get(1, TimeUnit.MINUTES).exitValue()).isZero();
+            assertThat(node.onExit().get(Await.SECONDS, TimeUnit.SECONDS).exitValue())
+                    .isZero();
         } finally {
             node.destroyForcibly();
             systemd.close();

@@ -260,7 +260,7 @@ final class ApiServer implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:6443" + path))
                 .header("Authorization", "Bearer " + adminToken)
                 .header("Content-Type", type)
-                .timeout(Duration.ofSeconds(60))
+                .timeout(Duration.ofSeconds(Await.SECONDS))
                 .method(method, BodyPublishers.ofString(body))
                 .build();
         try {

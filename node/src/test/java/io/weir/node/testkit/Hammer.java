@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ public final class Hammer implements AutoCloseable {
         stopped = true;
         clients.shutdown();
         try {
-            if (!clients.awaitTermination(30, TimeUnit.SECONDS)) {
+            if (!clients.awaitTermination(Await.SECONDS, TimeUnit.SECONDS)) {
                 throw new AssertionError("clients did not stop");
             }
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -86,7 +87,7 @@ public final class RetryingClients implements AutoCloseable {
         stopped = true;
         clients.shutdown();
         try {
-            if (!clients.awaitTermination(60, TimeUnit.SECONDS)) {
+            if (!clients.awaitTermination(Await.SECONDS, TimeUnit.SECONDS)) {
                 throw new AssertionError("clients did not stop");
             }
         } catch (InterruptedException e) {

@@ -121,7 +121,7 @@ class MembershipTest {
         try {
             ending.system().terminate();
 
-            assertThat(stopped).succeedsWithin(Duration.ofSeconds(60));
+            assertThat(stopped).succeedsWithin(Duration.ofSeconds(Await.SECONDS));
         } finally {
             Stalling.RESUME.release();
         }
@@ -362,7 +362,7 @@ class MembershipTest {
         Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
         only.beforeLeaving("stuck", CompletableFuture::new);
         only.leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
-        assertThat(only.whenEnded()).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(only.whenEnded()).succeedsWithin(Duration.ofSeconds(Await.SECONDS));
     }
 
     @Test

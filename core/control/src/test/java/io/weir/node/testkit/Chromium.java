@@ -201,7 +201,7 @@ public final class Chromium implements AutoCloseable {
     private JsonNode post(String path, Map<String, ?> body) {
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
-                    .timeout(Duration.ofMinutes(2))
+                    .timeout(Duration.ofSeconds(Await.SECONDS))
                     .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
                     .build();
             return JSON.readTree(client.sendAsync(request, HttpResponse.BodyHandlers.ofString())

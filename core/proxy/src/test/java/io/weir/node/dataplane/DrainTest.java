@@ -7,6 +7,7 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -48,7 +49,7 @@ final class DrainTest {
                 WireClient busy = gateway.client().send(GET + GET)) {
             Await.until(() -> "there", () -> backend.requests().size() == 1 && gateway.connections() == 2);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH).toCompletableFuture();
             Await.until(() -> "new connections are refused", () -> !accepts(gateway));
             assertThat(idle.isAtItsEnd()).isTrue();
             gateway.awaitLoops();
@@ -93,7 +94,7 @@ final class DrainTest {
                 WireClient busy = gateway.client().send(GET)) {
             assertThat(busy.head().status()).isEqualTo(200);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH).toCompletableFuture();
             until.countDown();
             assertThat(busy.toTheEnd()).isEqualTo("halfhalf");
             drained.join();

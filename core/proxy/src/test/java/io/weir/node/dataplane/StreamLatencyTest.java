@@ -38,7 +38,7 @@ class StreamLatencyTest {
             client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").head();
             headSeen.complete(null);
 
-            assertThat(measured.get(1, TimeUnit.MINUTES)).isEqualTo(expected);
+            assertThat(measured.get(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo(expected);
         }
     }
 
@@ -63,7 +63,7 @@ class StreamLatencyTest {
                 // The silence must be the greater part of the exchange.
                 Await.sleep(250 + 2 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
             }
-            assertThat(recorded.get(1, TimeUnit.MINUTES)).isEqualTo(stalled);
+            assertThat(recorded.get(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo(stalled);
         }
     }
 }

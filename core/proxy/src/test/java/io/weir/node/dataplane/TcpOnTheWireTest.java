@@ -9,6 +9,7 @@ import io.weir.node.testkit.EndedTcp;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -383,7 +384,7 @@ final class TcpOnTheWireTest {
                 WireClient client = gateway.client()) {
             assertThat(client.bytes(1)).isEqualTo("a");
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH).toCompletableFuture();
             more.countDown();
             assertThat(client.bytes(1)).isEqualTo("b");
             assertThat(drained).isNotDone();

@@ -9,6 +9,7 @@ import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.Frames;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireClient;
@@ -139,7 +140,7 @@ final class WebSocketTest {
                 WireClient client = gateway.client().send(plainHandshake())) {
             Await.until(() -> "asked", () -> backend.requests().size() == 1);
             CompletableFuture<Void> drained = gateway.plane()
-                    .drain(Duration.ofSeconds(20), Duration.ofMillis(200))
+                    .drain(TestClock.OUT_OF_REACH, Duration.ofMillis(200))
                     .toCompletableFuture();
             gateway.awaitLoops();
             until.countDown();
@@ -177,7 +178,7 @@ final class WebSocketTest {
                 WireClient client = gateway.client()) {
             assertThat(client.send(plainHandshake()).head().status()).isEqualTo(101);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH, Duration.ZERO).toCompletableFuture();
             Frames.Frame goodbye = client.frame();
             assertThat(goodbye.opcode()).isEqualTo(Frames.CLOSE);
             assertThat(goodbye.code()).isEqualTo(1001);

@@ -9,6 +9,7 @@ import io.weir.node.testkit.FrameWire;
 import io.weir.node.testkit.Frames;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -205,7 +206,7 @@ final class WebSocketToHttp2Test {
                 WireClient client = gateway.client()) {
             assertThat(client.send(OPEN).head().status()).isEqualTo(101);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH, Duration.ZERO).toCompletableFuture();
             assertThat(client.frame().code()).isEqualTo(1001);
             assertThat(heard.join()).startsWith("\u0088\u0082");
             client.send(Frames.masked(Frames.CLOSE, Frames.code(1001)));

@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +94,7 @@ public final class FrameClient extends FramePeer {
         try {
             Socket socket = new Socket();
             socket.setTcpNoDelay(true);
-            socket.connect(address, 20_000);
+            socket.connect(address, Await.MILLIS);
             return new FrameClient(socket);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -130,7 +131,7 @@ public final class FrameClient extends FramePeer {
         try {
             Socket plain = new Socket();
             plain.setTcpNoDelay(true);
-            plain.connect(address, 20_000);
+            plain.connect(address, Await.MILLIS);
             plain.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
             SSLSocket socket =
                     (SSLSocket) context.getSocketFactory().createSocket(plain, host, address.getPort(), true);

@@ -13,6 +13,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireClient;
@@ -290,7 +291,7 @@ final class TunnelTest {
             client.send(own.substring(0, 9));
             assertThat(client.bytes(5)).isEqualTo(frame.substring(0, 5));
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH, Duration.ZERO).toCompletableFuture();
             gateway.awaitLoops();
             half.countDown();
             assertThat(client.bytes(frame.length() - 5)).isEqualTo(frame.substring(5));
@@ -318,7 +319,7 @@ final class TunnelTest {
                 WireClient client = open(gateway)) {
             assertThat(client.frame().code()).isEqualTo(1000);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH, Duration.ZERO).toCompletableFuture();
             gateway.awaitLoops();
             client.send(Frames.masked(Frames.CLOSE, Frames.code(1000)));
             assertThat(client.isAtItsEnd()).isTrue();

@@ -206,7 +206,7 @@ final class BodySchemaTest {
         CompletableFuture<List<Fault>> found = new CompletableFuture<>();
         Thread thread = new Thread(null, () -> found.complete(schema.check(deep, STEPS)), "small", 1024 * 1024);
         thread.start();
-        thread.join(10_000);
+        thread.join();
         assertThat(found.getNow(null)).isEmpty();
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /** Waiting on a condition, with a bound. */
 public final class Await {
     /** How long a test waits for anything. It only ends a test that hangs, so no slow machine may reach it. */
-    public static final int SECONDS = 120;
+    public static final int SECONDS = 240;
 
     public static final int MILLIS = SECONDS * 1_000;
 

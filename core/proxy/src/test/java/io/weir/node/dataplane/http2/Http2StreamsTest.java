@@ -10,6 +10,7 @@ import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.Http2Code;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
@@ -371,7 +372,7 @@ class Http2StreamsTest {
             int stream = busy.get("/");
             Await.until(() -> "there", () -> backend.requests().size() == 1);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH).toCompletableFuture();
             assertThat(busy.goneAway().first()).isEqualTo(Integer.MAX_VALUE);
             int late = busy.get("/late"); // sent before the client knew
             assertThat(busy.goneAway().first()).isGreaterThanOrEqualTo(stream);

@@ -10,6 +10,7 @@ import io.weir.node.testkit.Frames;
 import io.weir.node.testkit.Http2Code;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireMessage;
@@ -298,7 +299,7 @@ final class WebSocketOverHttp2Test {
                 FrameClient client = client(gateway)) {
             int stream = open(client);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
+                    gateway.plane().drain(TestClock.OUT_OF_REACH, Duration.ZERO).toCompletableFuture();
             assertThat(frame(client, stream, 0).code()).isEqualTo(1001);
             assertThat(heard.join()).isEqualTo(1001);
             client.data(stream, true, Frames.masked(Frames.CLOSE, Frames.code(1001)));

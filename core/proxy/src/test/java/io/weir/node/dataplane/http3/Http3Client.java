@@ -78,7 +78,7 @@ final class Http3Client implements AutoCloseable {
     Http3Client(InetSocketAddress address, QuicSslContext tls, String serverName) {
         socket = bind(tls, serverName);
         Future<QuicChannel> connecting = QuicChannel.newBootstrap(socket)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 90_000)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Await.MILLIS)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

@@ -244,7 +244,7 @@ final class AcmeOrdersTest {
                 CertificateMaterial next = member.awaitAnother("shop", before);
                 awaitShown(gateway, "pay.example.com", next);
                 assertThat(member.register().orderAnew("shop").toCompletableFuture())
-                        .succeedsWithin(Duration.ofSeconds(10))
+                        .succeedsWithin(Duration.ofSeconds(Await.SECONDS))
                         .isEqualTo(new CertificateService.Outcome.Done(true));
                 awaitShown(gateway, "shop.example.com", member.awaitAnother("shop", serial(next)));
                 assertThat(pebble.logged("There are now 1 accounts")).isEqualTo(2);
