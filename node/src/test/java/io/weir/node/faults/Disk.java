@@ -63,13 +63,13 @@ final class Disk {
         return folder;
     }
 
-    /** The rest that {@code fallocate} leaves is written. */
+    /** The rest that {@code fallocate} leaves is written block by block, because a larger write fails while some blocks are still free. */
     void fill() {
         if (type == Type.FOLDER) {
             throw new UnsupportedOperationException("only a disk of its own can be filled");
         }
         shell("cd \"$disk\"; fallocate -l $(($(stat -f -c '%a * %S' .) - 262144)) filler || true;"
-                + " cat /dev/zero >>filler || true; sync filler; cat /dev/zero >>filler || true; sync filler");
+                + " for pass in 1 2; do dd if=/dev/zero bs=1024 >>filler || true; sync filler; done");
     }
 
     /** Freed blocks are usable once the journal has them. */
