@@ -7,6 +7,7 @@ import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The clients of the tests of whole nodes, tried on a backend without a gateway between. */
@@ -35,6 +36,9 @@ class HammerTest {
             int port = first.port();
             Hammer hammer = Hammer.start(4, List.of(port, other.port()), client -> new Hammer.Target(port, "/x", ""));
             try (hammer) {
+                // The JDK's server leaves a connection open that it accepts while it stops.
+                Await.until(() -> "a response for each client", () -> IntStream.range(0, 4)
+                        .noneMatch(client -> hammer.answers(client).isEmpty()));
                 first.close();
                 Await.until(() -> "failures", () -> hammer.failures().size() >= 4);
             }
