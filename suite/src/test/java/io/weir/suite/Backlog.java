@@ -11,8 +11,12 @@ final class Backlog {
     /** Their JVMs are cold and have the system's clock, so more of them would starve each other. */
     private static final int MAX_WITH_PROCESSES = 2;
 
-    /** The slow ones come first, so that no JVM is left alone with one at the end. Then come those that start the most. */
-    private static final Comparator<Entry> ORDER = Comparator.comparing(Entry::isSlow)
+    /**
+     * Most others wait for the classes with processes. Then come the slow ones, so that no JVM is left alone with one at the end, and then those
+     * that start the most.
+     */
+    private static final Comparator<Entry> ORDER = Comparator.comparing(Entry::hasProcesses)
+            .thenComparing(Entry::isSlow)
             .thenComparing(Entry::kind)
             .reversed()
             .thenComparing(Entry::name);
@@ -24,29 +28,42 @@ final class Backlog {
         waiting = new ArrayList<>(classes.stream().sorted(ORDER).toList());
     }
 
-    /** Empty if nothing is left that may begin now. The workers that are still running take the rest. */
-    synchronized Optional<Entry> take() {
-        List<Entry> allowed = waiting.stream().filter(this::mayBegin).toList();
-        // Clusters in a JVM have many threads, and would starve the processes. So the lightest classes run beside
-        // those.
-        Optional<Entry> next = waiting.stream().anyMatch(Entry::hasProcesses)
-                ? allowed.stream().filter(Entry::hasProcesses).findFirst().or(() -> allowed.stream()
-                        .reduce((heavier, lighter) -> lighter))
-                : allowed.stream().findFirst();
-        next.ifPresent(waiting::remove);
-        next.ifPresent(running::add);
+    /** Waits until a class may begin. Empty if none is left. */
+    synchronized Optional<Entry> take() throws InterruptedException {
+        Optional<Entry> next = poll();
+        while (next.isEmpty() && !waiting.isEmpty()) {
+            wait();
+            next = poll();
+        }
+        return next;
+    }
+
+    /** Empty if no class may begin now. */
+    synchronized Optional<Entry> poll() {
+        Optional<Entry> next = waiting.stream().filter(this::mayBegin).findFirst();
+        next.ifPresent(entry -> {
+            waiting.remove(entry);
+            running.add(entry);
+            notifyAll();
+        });
         return next;
     }
 
     synchronized void finish(Entry entry) {
         running.remove(entry);
+        notifyAll();
     }
 
     private boolean mayBegin(Entry entry) {
         if (entry.needsIdleMachine()) {
             return running.isEmpty() && waiting.stream().allMatch(Entry::needsIdleMachine);
         }
-        return !entry.hasProcesses()
-                || running.stream().filter(Entry::hasProcesses).count() < MAX_WITH_PROCESSES;
+        if (entry.hasProcesses()) {
+            return running.stream().filter(Entry::hasProcesses).count() < MAX_WITH_PROCESSES;
+        }
+        // Processes keep dozens of threads busy. Gateways and clusters in a JVM would starve beside them, and slow them
+        // down.
+        return entry.kind() == Entry.Kind.UNIT
+                || waiting.stream().noneMatch(other -> other.hasProcesses() && !other.needsIdleMachine());
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.suite.TestClasses.Entry;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class BacklogTest {
@@ -17,34 +19,58 @@ class BacklogTest {
                 entry("unit"), entry("wire", "wire"), entry("cluster", "cluster"), entry("slow", "wire", "slow")));
 
         for (String name : List.of("slow", "cluster", "wire", "unit")) {
-            assertThat(backlog.take().map(Entry::name)).contains(name);
+            assertThat(backlog.poll().map(Entry::name)).contains(name);
         }
-        assertThat(backlog.take()).isEmpty();
+        assertThat(backlog.poll()).isEmpty();
     }
 
     @Test
     void aThirdClassWithProcessesWaitsForOneOfTheOthers() {
         Backlog backlog = new Backlog(List.of(entry("a", "process"), entry("b", "process"), entry("c", "process")));
-        Entry first = backlog.take().orElseThrow();
-        assertThat(backlog.take()).isPresent();
+        Entry first = backlog.poll().orElseThrow();
+        assertThat(backlog.poll()).isPresent();
 
-        assertThat(backlog.take()).isEmpty();
+        assertThat(backlog.poll()).isEmpty();
         backlog.finish(first);
-        assertThat(backlog.take().map(Entry::name)).contains("c");
+        assertThat(backlog.poll().map(Entry::name)).contains("c");
     }
 
     @Test
-    void theLightestClassesRunWhileOthersWithProcessesWait() {
+    void onlyUnitTestsBeginUntilTheLastClassWithProcessesHasBegun() {
         Backlog backlog = new Backlog(List.of(
                 entry("a", "process"),
                 entry("b", "process"),
                 entry("c", "process"),
                 entry("faults", "cluster", "slow"),
-                entry("cluster", "cluster"),
+                entry("wire", "wire"),
+                entry("simulation", "slow"),
                 entry("unit")));
-
-        for (String name : List.of("a", "b", "unit", "cluster", "faults")) {
-            assertThat(backlog.take().map(Entry::name)).contains(name);
+        Entry first = backlog.poll().orElseThrow();
+        for (String name : List.of("b", "simulation", "unit")) {
+            assertThat(backlog.poll().map(Entry::name)).contains(name);
         }
+        assertThat(backlog.poll()).isEmpty();
+        backlog.finish(first);
+        for (String name : List.of("c", "faults", "wire")) {
+            assertThat(backlog.poll().map(Entry::name)).contains(name);
+        }
+    }
+
+    @Test
+    void aWorkerWaitsUntilAClassMayBeginAndEndsWhenNoneIsLeft() throws Exception {
+        Backlog backlog = new Backlog(List.of(entry("a", "process"), entry("b", "process"), entry("c", "process")));
+        Entry first = backlog.take().orElseThrow();
+        assertThat(backlog.take()).isPresent();
+        FutureTask<Optional<Entry>> third = new FutureTask<>(backlog::take);
+        Thread worker = new Thread(third);
+        worker.start();
+        while (worker.getState() != Thread.State.WAITING && !third.isDone()) {
+            Thread.sleep(1);
+        }
+
+        backlog.finish(first);
+
+        assertThat(third.get().map(Entry::name)).contains("c");
+        assertThat(backlog.take()).isEmpty();
     }
 }
