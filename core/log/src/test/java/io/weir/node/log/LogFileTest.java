@@ -51,6 +51,18 @@ class LogFileTest {
     }
 
     @Test
+    void opensOnAFullDiskAfterACrashBetweenARecordAndItsMark() throws IOException {
+        LogFile file = found(disk);
+        Optional<byte[]> mark = disk.mark;
+        append(file, 2, "whole");
+        disk.mark = mark;
+        disk.full = true;
+
+        assertThat(ids(open(disk))).containsExactly("first", "whole");
+        assertThat(SyncMark.read(disk).map(SyncMark::length)).contains(disk.size());
+    }
+
+    @Test
     void anyLossOfWhatWasSyncedIsDamageAndChangesNothing() throws IOException {
         LogFile file = found(disk);
         append(file, 2, "second");

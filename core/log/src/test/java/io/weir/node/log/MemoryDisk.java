@@ -71,9 +71,10 @@ final class MemoryDisk implements LogDisk {
         return mark;
     }
 
+    /** Like {@link FileDisk}, it overwrites an existing mark in place, which needs no room. */
     @Override
     public void writeMark(byte[] next) throws IOException {
-        writeAtomically(() -> mark = Optional.of(next));
+        writeAtomically(() -> mark = Optional.of(next), full && mark.isEmpty());
     }
 
     @Override
@@ -130,7 +131,7 @@ final class MemoryDisk implements LogDisk {
         // The file may have its new size without its first block.
         int hole = torn && random.nextBoolean() ? length / 2 : 0;
         System.arraycopy(added, hole, bytes, start + hole, length - hole);
-        finishWrite();
+        finishWrite(full);
     }
 
     @Override
@@ -152,11 +153,15 @@ final class MemoryDisk implements LogDisk {
     }
 
     void writeAtomically(Runnable write) throws IOException {
+        writeAtomically(write, full);
+    }
+
+    private void writeAtomically(Runnable write, boolean lacksRoom) throws IOException {
         requirePower();
-        if (!full && (powerFailure == null || random.nextBoolean())) {
+        if (!lacksRoom && (powerFailure == null || random.nextBoolean())) {
             write.run();
         }
-        finishWrite();
+        finishWrite(lacksRoom);
     }
 
     @Override
@@ -164,12 +169,12 @@ final class MemoryDisk implements LogDisk {
         copies++;
     }
 
-    private void finishWrite() throws IOException {
+    private void finishWrite(boolean lacksRoom) throws IOException {
         if (powerFailure != null) {
             powerFailure.run();
         }
         requirePower();
-        if (full) {
+        if (lacksRoom) {
             throw new IOException("No space left on device");
         }
     }
