@@ -61,8 +61,7 @@ final class Backlog {
         if (entry.hasProcesses()) {
             return running.stream().filter(Entry::hasProcesses).count() < MAX_WITH_PROCESSES;
         }
-        // Processes keep dozens of threads busy. Gateways and clusters in a JVM would starve beside them, and slow them
-        // down.
+        // Processes keep dozens of threads busy, so gateways and clusters in a JVM would starve beside them.
         return entry.kind() == Entry.Kind.UNIT
                 || waiting.stream().noneMatch(other -> other.hasProcesses() && !other.needsIdleMachine());
     }
