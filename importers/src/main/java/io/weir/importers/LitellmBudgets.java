@@ -168,6 +168,10 @@ final class LitellmBudgets {
         }
 
         Map<String, Object> price = PriceFields.ofLitellm(own, Map.of());
+        if (own.isImpossible()) {
+            deployment.origin().impossible("of a provider of " + deployment.group() + ", " + own.reasons());
+            return false;
+        }
         if (price.isEmpty() && model.endsWith("*")) {
             String start = model.substring(0, model.length() - 1);
             List<String> names = catalogue.map(all -> all.names(deployment.provider())).orElse(List.of()).stream()

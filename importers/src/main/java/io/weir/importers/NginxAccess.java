@@ -6,6 +6,7 @@ import io.weir.config.model.Credential;
 import io.weir.config.parse.Units;
 import io.weir.importers.RequestTest.Kind;
 import io.weir.importers.RouteList.Leaf;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -152,13 +153,13 @@ final class NginxAccess {
     private static String timeout(NginxScope target) {
         Optional<Statement> read = target.first("proxy_read_timeout");
         String text = Draft.duration(read.map(Statement::value).orElse("60"), "s");
-        long wanted =
-                Units.duration(text).orElse(Credential.ForwardAuth.MAX_TIMEOUT).toMillis();
+        Optional<Duration> readable = Units.duration(text);
+        long wanted = readable.orElse(Duration.ofSeconds(60)).toMillis();
         long possible = Math.max(
                 Credential.ForwardAuth.MIN_TIMEOUT.toMillis(),
                 Math.min(wanted, Credential.ForwardAuth.MAX_TIMEOUT.toMillis()));
         String timeout = Draft.duration(Long.toString(possible), "ms");
-        if (possible != wanted) {
+        if (possible != wanted || readable.isEmpty()) {
             read.orElseThrow().differs("the server of auth_request has " + timeout);
         }
         return timeout;

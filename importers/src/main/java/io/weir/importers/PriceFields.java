@@ -58,6 +58,9 @@ final class PriceFields {
 
     private final Map<String, Object> others = map();
     private final Set<String> lost = new TreeSet<>();
+    /** The fields whose price is no number, or is missing. */
+    private final Set<String> unreadable = new TreeSet<>();
+
     private final Statement model;
 
     private PriceFields(Statement model) {
@@ -87,9 +90,9 @@ final class PriceFields {
                         Objects.requireNonNullElse(rate.group(3), ""),
                         above,
                         OF_LITELLM.getOrDefault(rate.group(1), ""),
-                        number(field, 6));
+                        price.read(field, 6));
             } else if (draws && field.name.matches("(in|out)put_cost_per_image")) {
-                number(field, 0).ifPresent(each -> perImage.merge("*", each, BigDecimal::max));
+                price.read(field, 0).ifPresent(each -> perImage.merge("*", each, BigDecimal::max));
             } else {
                 price.readOther(field, mode);
             }
@@ -106,23 +109,25 @@ final class PriceFields {
             Map<String, BigDecimal> standard = price.standard();
             Optional.ofNullable(standard.get("input")).ifPresent(input -> standard.putIfAbsent("audio-input", input));
         }
+        if (mode.matches("chat|completion|responses")) {
+            price.requireBoth("input_cost_per_token", "output_cost_per_token");
+        }
         return price.fields(model.child("max_input_tokens"), model.child("max_output_tokens"));
     }
 
     private void readOther(Statement field, String mode) {
         if (field.name.equals("input_cost_per_character") && mode.equals("audio_speech")) {
-            number(field, 6).ifPresent(price -> others.put("per-million-characters", price));
+            read(field, 6).ifPresent(price -> others.put("per-million-characters", price));
         } else if (field.name.equals("input_cost_per_second") && mode.equals("audio_transcription")) {
-            number(field, 3)
-                    .ifPresent(price -> others.put("per-minute", money(price.multiply(new BigDecimal("0.06")))));
+            read(field, 3).ifPresent(price -> others.put("per-minute", money(price.multiply(new BigDecimal("0.06")))));
         } else if (field.name.equals("input_cost_per_request")) {
-            number(field, 0).ifPresent(price -> others.put("per-request", price));
+            read(field, 0).ifPresent(price -> others.put("per-request", price));
         } else if (field.name.equals("provider_specific_entry")) {
-            field.children.forEach(tier -> number(tier, 0)
+            field.children.forEach(tier -> read(tier, 0)
                     .ifPresent(factor -> Draft.nested(others, "factors").put(tier.name, factor)));
         } else if (field.name.equals("search_context_cost_per_query")
                 && model.child("litellm_provider").value().equals("anthropic")) {
-            number(field.child("search_context_size_medium"), 0)
+            read(field.child("search_context_size_medium"), 0)
                     .ifPresent(fee -> others.put("fees", map("server_tool_use.web_search_requests", fee)));
         } else if (field.name.equals("tiered_pricing")) {
             for (Statement range : field.children) {
@@ -131,7 +136,7 @@ final class PriceFields {
                         .flatMap(from -> number(from, 0))
                         .orElse(BigDecimal.ZERO)
                         .longValue();
-                OF_LITELLM.forEach((name, own) -> rate("", above, own, number(range.child(name), 6)));
+                OF_LITELLM.forEach((name, own) -> rate("", above, own, read(range.child(name), 6)));
             }
         } else if (isPrice(field) && !isHarmless(field)) {
             lost.add(field.name);
@@ -142,7 +147,7 @@ final class PriceFields {
     private boolean isHarmless(Statement field) {
         return field.name.matches(".*_batch(es|_requests)|.*_dbu_.*")
                 || field.children.isEmpty()
-                        && number(field, 6).orElse(BigDecimal.ZERO).signum() == 0
+                        && number(field, 6).orElse(BigDecimal.ONE).signum() == 0
                 || field.name.equals("output_cost_per_second")
                         && field.value()
                                 .equals(model.child("input_cost_per_second").value())
@@ -167,6 +172,7 @@ final class PriceFields {
                 && !cost.child("reasoning").value().equals(cost.child("output").value())) {
             price.lost.add("reasoning");
         }
+        price.requireBoth("cost.input", "cost.output");
         Statement limit = model.child("limit");
         return price.fields(limit.child(limit.child("input").isPresent() ? "input" : "context"), limit.child("output"));
     }
@@ -180,7 +186,24 @@ final class PriceFields {
             byInput.put(200_000L, cost.child("context_over_200k"));
         }
         byInput.forEach((above, prices) ->
-                OF_MODELS_DEV.forEach((name, own) -> rate(tier, above, own, number(prices.child(name), 0))));
+                OF_MODELS_DEV.forEach((name, own) -> rate(tier, above, own, read(prices.child(name), 0))));
+    }
+
+    /** As {@link #number}, and notes a price that cannot be read. */
+    private Optional<BigDecimal> read(Statement field, int powerOfTen) {
+        Optional<BigDecimal> price = number(field, powerOfTen);
+        if (price.isEmpty() && field.isPresent()) {
+            unreadable.add(field.name);
+        }
+        return price;
+    }
+
+    /** A model that reads and writes text must have both prices, or none. A missing one is not 0. */
+    private void requireBoth(String input, String output) {
+        Map<String, BigDecimal> standard = standard();
+        if (standard.containsKey("input") != standard.containsKey("output") && unreadable.isEmpty()) {
+            unreadable.add(standard.containsKey("input") ? output : input);
+        }
     }
 
     private void rate(String tier, long above, String field, Optional<BigDecimal> value) {
@@ -196,6 +219,11 @@ final class PriceFields {
     }
 
     private Map<String, Object> fields(Statement maxInput, Statement maxOutput) {
+        if (!unreadable.isEmpty()) {
+            model.impossible("it is left out, because " + String.join(" and ", unreadable)
+                    + " cannot be read (expected a number such as 0.00001)");
+            return Map.of();
+        }
         Map<String, Object> fields = map();
         Map<String, BigDecimal> standard = standard();
         boolean byUnits =

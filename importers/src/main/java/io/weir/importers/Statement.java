@@ -127,6 +127,10 @@ final class Statement {
         return verdict == null;
     }
 
+    boolean isImpossible() {
+        return verdict == Verdict.NOT_POSSIBLE;
+    }
+
     void impossible(String why) {
         if (verdict == Verdict.NOT_NEEDED) {
             reasons.clear();

@@ -11,6 +11,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Who can reach the routes of one configuration. Routes with the same guards share one list of grants. Not thread-safe. */
@@ -32,6 +34,9 @@ public final class Access {
     /** The policies with an expression that reads the name of the route. */
     private final Set<String> readingRoute = new HashSet<>();
 
+    /** The upstreams that get a token in exchange for the caller's. */
+    private final Set<String> exchanging;
+
     private final Map<List<?>, List<Grant>> known = new HashMap<>();
     private final IdentityHashMap<List<Grant>, List<Grant>> shown = new IdentityHashMap<>();
 
@@ -39,6 +44,10 @@ public final class Access {
     public Access(GatewayConfig config, boolean storedCustomers) {
         this.config = config;
         routes = RouteDescription.of(config);
+        exchanging = config.upstreams().stream()
+                .filter(Upstream::exchangesTokens)
+                .map(Upstream::name)
+                .collect(Collectors.toSet());
         hasCustomers = storedCustomers || config.hasPortal();
         for (Policy policy : config.policies()) {
             if (policy instanceof Policy.Authorize authorize
@@ -84,8 +93,37 @@ public final class Access {
                         guards.stream().map(Policy::name).toList(),
                         place,
                         route.needsRuleForCustomers(),
+                        needsToken(route),
                         guards.stream().map(Policy::name).anyMatch(readingRoute::contains) ? route.name() : ""),
                 any -> compile(route, guards, place));
+    }
+
+    /** One for each route that nobody can reach, because it has no token to exchange. */
+    public static List<String> warnings(GatewayConfig config) {
+        if (config.upstreams().stream().noneMatch(Upstream::exchangesTokens)) {
+            return List.of();
+        }
+        Access access = new Access(config, false);
+        return access.routes.stream()
+                .filter(route -> access.needsToken(route)
+                        && route.policies(Policy.Authenticate.class)
+                                .flatMap(policy -> LoginGrants.of(policy).stream())
+                                .noneMatch(LoginGrants.Entry::hasToken))
+                .map(
+                        route -> route.label()
+                                + ": every request gets 403, because its upstream exchanges the caller's token, and the route accepts none; authenticate with jwt or introspection")
+                .toList();
+    }
+
+    /** Whether all its requests go to upstreams that need the caller's token. */
+    private boolean needsToken(RouteDescription route) {
+        return !exchanging.isEmpty()
+                && exchanging.containsAll(route.chosenUpstreams())
+                && drawn(route)
+                        .allMatch(action -> action instanceof Route.Action.Forward forward
+                                && forward.targets().stream()
+                                        .allMatch(target ->
+                                                target.weight() == 0 || exchanging.contains(target.upstream())));
     }
 
     /** Whether all its requests get a fixed error. */
@@ -106,7 +144,7 @@ public final class Access {
                 : Stream.of(route.action());
     }
 
-    private static boolean decides(Policy policy) {
+    static boolean decides(Policy policy) {
         PolicyKind<?> kind = PolicyKind.of(policy);
         return kind.has(PolicyKind.Rule.GUARDS) && !kind.has(PolicyKind.Rule.ONLY_LIMITS);
     }
@@ -141,6 +179,9 @@ public final class Access {
         }
         List<Grant> all = new ArrayList<>();
         for (LoginGrants.Entry entry : entries) {
+            if (!entry.hasToken() && needsToken(route)) {
+                continue;
+            }
             for (Alternative rule : rules) {
                 others.ifPresent(more -> combine(entry, rule, route.needsRuleForCustomers())
                         .flatMap(grant -> grant.and(more).stream())
@@ -165,7 +206,7 @@ public final class Access {
         return sources;
     }
 
-    private static Grant ofGuard(Policy policy) {
+    private Grant ofGuard(Policy policy) {
         if (policy instanceof AddressPolicy address) {
             return Grant.ANYONE.with(Stream.of(
                             Condition.of(
@@ -188,8 +229,19 @@ public final class Access {
                         : Condition.ofValues(
                                 Kind.PROVISO,
                                 policy.admissions().stream()
-                                        .map(one -> new Value(one.text(), one.terms()))
+                                        .flatMap(one -> servers(policy)
+                                                .map(server -> new Value(one.text(), List.of(one.terms(), server))))
                                         .toList()));
+    }
+
+    /** Each server that can decide for the policy, so that a further one is a gain. At least one element. */
+    private Stream<Object> servers(Policy policy) {
+        return Stream.concat(
+                Stream.of(""),
+                config.upstreams().stream()
+                        .filter(upstream -> policy.calledUpstreams().contains(upstream.name()))
+                        .flatMap(upstream -> upstream.endpoints().stream()
+                                .map(endpoint -> List.of(endpoint.address(), upstream.host()))));
     }
 
     private Stream<Grant> combine(LoginGrants.Entry entry, Alternative rule, boolean needsName) {

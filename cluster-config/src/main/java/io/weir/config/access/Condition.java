@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -73,6 +74,10 @@ record Condition(Kind kind, Set<Value> values, boolean negated) {
 
     boolean requires(Kind wanted) {
         return kind == wanted && !negated;
+    }
+
+    Set<String> texts() {
+        return values.stream().map(Value::text).collect(Collectors.toSet());
     }
 
     boolean has(String text) {

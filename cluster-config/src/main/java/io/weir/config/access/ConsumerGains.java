@@ -7,10 +7,12 @@ import io.weir.config.model.Plan;
 import io.weir.protocol.admin.AccessReport.Gain;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -18,6 +20,8 @@ import java.util.stream.Stream;
 
 /** The gains from changed consumers, and from who can become one. What a changed rule gives an unchanged consumer is reported with the rule. */
 final class ConsumerGains {
+    private static final Set<Login.CredentialType> KEYS = Set.of(Login.CredentialType.API_KEY);
+
     private final AccessGains gains;
     private final Instant now;
     private final Map<List<Grant>, List<String>> byGrants = new LinkedHashMap<>();
@@ -81,7 +85,13 @@ final class ConsumerGains {
             }
             Caller caller = Caller.of(consumer, now);
             Caller stranger = Caller.undeclared(consumer.name());
-            note(consumer.name(), caller, former == null ? stranger : Caller.of(former, now));
+            Optional<Consumer> renamed = former == null ? holderOfAllKeys(consumer, holders) : Optional.empty();
+            if (renamed.isPresent()) {
+                note(consumer.name(), caller.withOnly(KEYS), Caller.of(renamed.get(), now));
+                note(consumer.name(), caller.withOnly(EnumSet.complementOf(EnumSet.copyOf(KEYS))), stranger);
+            } else {
+                note(consumer.name(), caller, former == null ? stranger : Caller.of(former, now));
+            }
             // A subject or a certificate belongs to somebody, and so does the key of another consumer.
             if (former != null
                     && !(former.tokens().containsAll(consumer.tokens())
@@ -107,6 +117,15 @@ final class ConsumerGains {
                         reached);
             }
         }));
+    }
+
+    /** The one consumer that had all its API keys. Whoever has them gains only what that consumer lacked. */
+    private static Optional<Consumer> holderOfAllKeys(Consumer consumer, Map<String, Consumer> holders) {
+        List<Optional<Consumer>> all = consumer.apiKeys().stream()
+                .map(key -> Optional.ofNullable(holders.get(key.sha256())))
+                .distinct()
+                .toList();
+        return all.size() == 1 ? all.get(0) : Optional.empty();
     }
 
     private void note(String name, Caller next, Caller former) {

@@ -137,7 +137,14 @@ public final class Grant {
         }
         Condition missing = open.get(0);
         boolean disjoint = open.size() == 1 && and(missing).isEmpty();
-        return open.size() > 1 || disjoint || missing.kind().canBeUnknown() || missing.kind() == Kind.CREDENTIAL
+        // Two provisos may differ only in terms that are never shown.
+        boolean readsAlike = missing.kind() == Kind.PROVISO
+                && conditions.stream().anyMatch(own -> own.texts().equals(missing.texts()));
+        return open.size() > 1
+                        || disjoint
+                        || readsAlike
+                        || missing.kind().canBeUnknown()
+                        || missing.kind() == Kind.CREDENTIAL
                 ? Optional.of(this)
                 : and(missing.not());
     }

@@ -45,18 +45,27 @@ final class ListenerGains {
                                         .anyMatch(login -> login.type() == Login.CredentialType.CERTIFICATE
                                                 || login.type() == Login.CredentialType.COMMON_NAME));
             }
-            if (!Condition.of(Kind.ADDRESS, listener.trusted()).implies(Condition.of(Kind.ADDRESS, former.trusted()))
-                    || !listener.trusted().isEmpty()
-                            && !listener.headers()
-                                    .address()
-                                    .equals(former.headers().address())) {
+            if (!namesClientsAlike(listener, former)) {
+                boolean routesByAddress = gains.after.routes().stream()
+                        .anyMatch(route -> !route.match().extras().addresses().isEmpty() && Access.isClosed(route));
                 add(
                         gains,
                         listener,
                         "the listener believes other senders or headers about the client's address",
-                        grant -> grant.conditions().stream().anyMatch(ListenerGains::readsAddress));
+                        grant -> routesByAddress || grant.conditions().stream().anyMatch(ListenerGains::readsAddress));
             }
         }
+    }
+
+    /** Fewer trusted networks can admit more too: a proxy then becomes the client, and its address may be allowed. */
+    private static boolean namesClientsAlike(Listener one, Listener other) {
+        Condition trusted = Condition.of(Kind.ADDRESS, one.trusted());
+        Condition former = Condition.of(Kind.ADDRESS, other.trusted());
+        return trusted.implies(former)
+                && former.implies(trusted)
+                && one.proxyProtocol() == other.proxyProtocol()
+                && (one.trusted().isEmpty()
+                        || one.headers().address().equals(other.headers().address()));
     }
 
     private static boolean readsAddress(Condition condition) {

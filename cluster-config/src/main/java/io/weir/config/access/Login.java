@@ -3,11 +3,12 @@ package io.weir.config.access;
 import io.weir.config.model.Credential;
 
 /**
- * What a credential proves, without where the request has it. Other keys of the same issuer make no other login.
+ * What a credential proves, without where the request has it. Other local keys of the same issuer make no other login.
  *
  * @param source the issuer, server or file that vouches for the caller; empty if the consumer's own entry does
+ * @param server the URL that has the keys of its tokens, or checks them; empty if the configuration names none
  */
-record Login(CredentialType type, String source, Credential.ClaimMapping mapping) {
+record Login(CredentialType type, String source, Credential.ClaimMapping mapping, String server) {
     enum CredentialType {
         API_KEY,
         PASSWORD,
@@ -20,7 +21,7 @@ record Login(CredentialType type, String source, Credential.ClaimMapping mapping
     }
 
     static Login of(CredentialType type, String source) {
-        return new Login(type, source, Credential.ClaimMapping.DEFAULT);
+        return new Login(type, source, Credential.ClaimMapping.DEFAULT, "");
     }
 
     boolean isOnlyForConsumers() {

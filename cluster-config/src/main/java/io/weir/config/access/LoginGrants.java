@@ -16,15 +16,18 @@ import java.util.stream.Stream;
 final class LoginGrants {
     private LoginGrants() {}
 
-    /** @param assumed the consumer that requests without a credential count as */
-    record Entry(Grant grant, Optional<String> assumed) {
-        static final Entry ANONYMOUS = new Entry(Grant.ANYONE, Optional.empty());
+    /**
+     * @param assumed the consumer that requests without a credential count as
+     * @param hasToken whether a bearer token is among its credentials
+     */
+    record Entry(Grant grant, Optional<String> assumed, boolean hasToken) {
+        static final Entry ANONYMOUS = new Entry(Grant.ANYONE, Optional.empty(), false);
     }
 
     static List<Entry> of(Policy.Authenticate policy) {
         return of(policy.requirement()).stream()
                 .flatMap(entry -> confine(entry.grant.by(policy.name()), policy.consumerGroups())
-                        .map(grant -> new Entry(grant, entry.assumed)))
+                        .map(grant -> new Entry(grant, entry.assumed, entry.hasToken)))
                 .toList();
     }
 
@@ -51,7 +54,8 @@ final class LoginGrants {
                                 .flatMap(next -> one
                                         .grant
                                         .and(next.grant)
-                                        .map(both -> new Entry(both, one.assumed.or(next::assumed)))
+                                        .map(both -> new Entry(
+                                                both, one.assumed.or(next::assumed), one.hasToken || next.hasToken))
                                         .stream()))
                         .toList();
             }
@@ -59,9 +63,12 @@ final class LoginGrants {
         }
         Credential credential = ((Policy.Requirement.One) requirement).credential();
         return credential instanceof Credential.Anonymous anonymous
-                ? List.of(new Entry(Grant.ANYONE, anonymous.consumer()))
+                ? List.of(new Entry(Grant.ANYONE, anonymous.consumer(), false))
                 : of(credential).stream()
-                        .map(grant -> new Entry(grant, Optional.empty()))
+                        .map(grant -> new Entry(
+                                grant,
+                                Optional.empty(),
+                                credential instanceof Credential.Jwt || credential instanceof Credential.Introspection))
                         .toList();
     }
 
@@ -87,17 +94,24 @@ final class LoginGrants {
             return List.of(own("a signature", CredentialType.SIGNATURE));
         } else if (credential instanceof Credential.Jwt jwt) {
             return jwt.issuers().stream()
-                    .map(issuer -> token("a token of ", issuer, jwt.mapping(), jwt.audience(), jwt.requiredClaims()))
+                    .map(issuer -> token(
+                            "a token of ",
+                            issuer,
+                            keyServer(jwt.keys()),
+                            jwt.mapping(),
+                            jwt.audience(),
+                            jwt.requiredClaims()))
                     .toList();
         } else if (credential instanceof Credential.Introspection asked) {
             return List.of(token(
                     "a token of ",
                     asked.issuer().orElse(server(asked.endpoint())),
+                    asked.endpoint().toString(),
                     asked.mapping(),
                     asked.audience(),
                     asked.requiredClaims()));
         } else if (credential instanceof Credential.Oidc oidc) {
-            return List.of(token("a login at ", oidc.issuer(), oidc.mapping(), List.of(oidc.clientId()), Map.of()));
+            return List.of(token("a login at ", oidc.issuer(), "", oidc.mapping(), List.of(oidc.clientId()), Map.of()));
         }
         return of((Credential.ForwardAuth) credential);
     }
@@ -117,6 +131,16 @@ final class LoginGrants {
         return all;
     }
 
+    /** Empty if the issuer names it, or the keys are local. */
+    private static String keyServer(Credential.TokenKeys keys) {
+        if (keys instanceof Credential.TokenKeys.Discovered discovered) {
+            return discovered.document().map(URI::toString).orElse("");
+        }
+        return keys instanceof Credential.TokenKeys.Published published
+                ? published.uri().toString()
+                : "";
+    }
+
     /** The rest of a URL may have secrets. */
     private static String server(URI url) {
         return url.getScheme() + "://" + url.getRawAuthority().replaceFirst(".*@", "");
@@ -129,13 +153,14 @@ final class LoginGrants {
     private static Grant token(
             String text,
             String issuer,
+            String server,
             Credential.ClaimMapping mapping,
             List<String> audience,
             Map<String, String> claims) {
         Credential.ClaimMapping open = new Credential.ClaimMapping(
                 mapping.consumer(), false, mapping.byName(), mapping.scopes(), mapping.groups());
-        List<Condition> all = new ArrayList<>(
-                List.of(Condition.of(Kind.CREDENTIAL, text + issuer, new Login(CredentialType.TOKEN, issuer, open))));
+        List<Condition> all = new ArrayList<>(List.of(
+                Condition.of(Kind.CREDENTIAL, text + issuer, new Login(CredentialType.TOKEN, issuer, open, server))));
         if (mapping.declaredOnly()) {
             all.add(Condition.DECLARED);
         }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Finds the routes that can match the same requests. It compares hosts, paths, methods and listeners; in doubt, they overlap. */
 final class RoutePaths {
-    private static final String REST = "**";
+    static final String REST = "**";
 
     /** By the part of the path before any parameter, with a slash at its end. */
     private final NavigableMap<String, List<RouteDescription>> byPrefix = new TreeMap<>();
@@ -23,7 +23,11 @@ final class RoutePaths {
     }
 
     static String prefix(Match match) {
-        String path = match.path() + "/";
+        return prefix(match.path());
+    }
+
+    static String prefix(String pattern) {
+        String path = pattern + "/";
         int end = 0;
         while (end < path.length() && path.charAt(end) != '{' && !path.startsWith("**", end)) {
             end++;
@@ -35,6 +39,11 @@ final class RoutePaths {
     Stream<RouteDescription> below(String prefix) {
         return byPrefix.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
                 .flatMap(List::stream);
+    }
+
+    /** Those whose paths have exactly this prefix. */
+    List<RouteDescription> at(String prefix) {
+        return byPrefix.getOrDefault(prefix, List.of());
     }
 
     /** The routes that can get the requests of one that is gone. */
@@ -65,8 +74,16 @@ final class RoutePaths {
     }
 
     static boolean mayOverlap(Match one, Match other) {
-        List<String> first = segments(one);
-        List<String> second = segments(other);
+        return mayOverlap(pattern(one), pattern(other))
+                && overlap(one.methods(), other.methods())
+                && overlap(one.listeners(), other.listeners())
+                && haveCommonHosts(one.possibleHosts(), other.possibleHosts());
+    }
+
+    /** Of two patterns of paths. */
+    static boolean mayOverlap(String one, String other) {
+        List<String> first = List.of(one.split("/"));
+        List<String> second = List.of(other.split("/"));
         for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
             String own = i < first.size() ? first.get(i) : "";
             String theirs = i < second.size() ? second.get(i) : "";
@@ -77,13 +94,12 @@ final class RoutePaths {
                 return false;
             }
         }
-        return overlap(one.methods(), other.methods())
-                && overlap(one.listeners(), other.listeners())
-                && haveCommonHosts(one.possibleHosts(), other.possibleHosts());
+        return true;
     }
 
-    private static List<String> segments(Match match) {
-        return List.of((match.pathRegex().isPresent() ? prefix(match) + REST : match.path()).split("/"));
+    /** A pattern that has all its paths. */
+    static String pattern(Match match) {
+        return match.pathRegex().isPresent() ? prefix(match) + REST : match.path();
     }
 
     private static boolean overlap(List<String> one, List<String> other) {

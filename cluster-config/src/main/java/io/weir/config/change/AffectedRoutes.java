@@ -7,6 +7,7 @@ import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +41,11 @@ public final class AffectedRoutes {
         affected.collect(before, names);
         affected.collect(after, names);
         return names.size() > MAX ? List.of(ALL) : List.copyOf(names);
+    }
+
+    /** @param affected a result of {@link #between} */
+    public static boolean includeAny(List<String> affected, List<String> routes) {
+        return affected.contains(ALL) || !Collections.disjoint(affected, routes);
     }
 
     private void collect(GatewayConfig config, Set<String> names) {

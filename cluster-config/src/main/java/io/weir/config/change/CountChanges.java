@@ -1,5 +1,6 @@
 package io.weir.config.change;
 
+import io.weir.config.access.SharedCounts;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
@@ -58,6 +59,12 @@ public final class CountChanges {
                     .forEach(counts -> lines.add("the counts of the " + counts.kind() + " of the plan " + plan.name()
                             + " start anew, because the period changes"));
         }
+        SharedCounts.moved(before, after).stream()
+                .filter(move -> old.keySet().stream()
+                        .anyMatch(counts -> counts.name().equals(move.policy().name())))
+                .forEach(move -> lines.add("the counts of " + move.policy().name() + " start anew for "
+                        + move.route().label() + ", because the claims of its team are "
+                        + (move.apart() ? "now" : "no longer") + " counted apart"));
         Set<String> kept = after.consumers().stream().map(Consumer::name).collect(Collectors.toSet());
         List<String> removed = before.consumers().stream()
                 .map(Consumer::name)

@@ -16,7 +16,11 @@ public final class PlanChanges {
     private PlanChanges() {}
 
     public static List<String> warnings(GatewayConfig before, GatewayConfig after) {
-        return Stream.of(ofRoutes(before, after), ofRemoved(before, after), ofConsumers(before, after))
+        return Stream.of(
+                        ofRoutes(before, after),
+                        ofUnits(before, after),
+                        ofRemoved(before, after),
+                        ofConsumers(before, after))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -34,6 +38,15 @@ public final class PlanChanges {
                         route -> "the route " + route.getKey()
                                 + " is in no plan any more, so consumers can use it whatever their plan, and without its limits")
                 .sorted()
+                .limit(MAX)
+                .toList();
+    }
+
+    private static List<String> ofUnits(GatewayConfig before, GatewayConfig after) {
+        return UnitChange.between(before, after).stream()
+                .filter(change -> !change.isNew())
+                .map(change -> "a request of the route " + change.route().name() + " is billed as "
+                        + change.route().units() + " from now on, instead of " + change.before())
                 .limit(MAX)
                 .toList();
     }

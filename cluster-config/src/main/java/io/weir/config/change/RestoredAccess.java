@@ -2,6 +2,7 @@ package io.weir.config.change;
 
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
@@ -28,11 +29,13 @@ import java.util.stream.Stream;
  */
 public final class RestoredAccess {
     private static final Pattern WORD = Pattern.compile("[A-Za-z0-9]+");
+    /** Begins the id of a key or a password. */
+    private static final String SECRET = "secret";
 
     /** Granted by the change, and not yet found in an earlier configuration. */
     private final Map<List<?>, Grant> open = new LinkedHashMap<>();
 
-    private final List<String> restored = new ArrayList<>();
+    private final List<Grant> restored = new ArrayList<>();
 
     /** What is revoked stays invalid, whatever the configuration has. */
     public record Revoked(Predicate<String> consumer, Predicate<String> apiKey, Predicate<String> signatureKey) {}
@@ -62,7 +65,7 @@ public final class RestoredAccess {
         consumers.before().stream().flatMap(consumer -> grants(consumer, NONE)).forEach(grant -> {
             Grant again = open.remove(grant.id);
             if (again != null && !grant.isValidAt(now)) {
-                restored.add(again.action);
+                restored.add(again);
             }
         });
         addPolicies(live, next);
@@ -86,25 +89,45 @@ public final class RestoredAccess {
                         List.of(route, remaining),
                         route,
                         "serve the route " + route + " without " + lost + " again"))));
-        Set<String> signing = keySets(live).collect(Collectors.toSet());
-        keySets(next)
-                .filter(set -> !signing.contains(set))
-                .forEach(set -> open(new Grant(
-                        List.of(TokenIssuer.class, set),
-                        "issuer",
-                        "accept the signing keys of the key set " + set + " again")));
+        Set<List<?>> signing = signingKeys(live).map(Grant::id).collect(Collectors.toSet());
+        signingKeys(next).filter(keys -> !signing.contains(keys.id)).forEach(this::open);
         if (live.defaults().deniesWithoutRule() && !next.defaults().deniesWithoutRule()) {
             open(new Grant(List.of(false), "", "serve routes without an authorize policy again"));
         }
     }
 
-    private static Stream<String> keySets(GatewayConfig config) {
-        return config.policies().stream()
-                .flatMap(policy -> policy instanceof TokenIssuer issuer ? Stream.of(issuer.keySet()) : Stream.empty());
+    /** The sources of the keys that verify tokens. */
+    private static Stream<Grant> signingKeys(GatewayConfig config) {
+        List<Grant> all = new ArrayList<>();
+        for (Policy policy : config.policies()) {
+            if (policy instanceof TokenIssuer issuer) {
+                all.add(new Grant(
+                        List.of(SECRET, TokenIssuer.class, issuer.keySet()),
+                        "issuer",
+                        "accept the signing keys of the key set " + issuer.keySet() + " again"));
+            } else if (policy instanceof Policy.Authenticate authenticate) {
+                for (Credential credential : authenticate.requirement().credentials()) {
+                    if (credential instanceof Credential.Jwt jwt
+                            && !(jwt.keys() instanceof Credential.TokenKeys.Discovered)) {
+                        all.add(new Grant(
+                                List.of(SECRET, jwt.keys()),
+                                "jwt",
+                                "accept the earlier signing keys of " + String.join(", ", jwt.issuers()) + " again"));
+                    }
+                }
+            }
+        }
+        return all.stream();
     }
 
     private void open(Grant grant) {
         open.put(grant.id, grant);
+    }
+
+    /** From now on it looks only for the {@link #credentials}, which takes fewer earlier configurations. */
+    public RestoredAccess ofCredentials() {
+        open.keySet().removeIf(id -> !id.get(0).equals(SECRET));
+        return this;
     }
 
     /** Whether earlier configurations can add to the result. */
@@ -131,15 +154,23 @@ public final class RestoredAccess {
         earlier.consumers().forEach(consumer -> grants(consumer, NONE).forEach(grant -> granted.add(grant.id)));
         guards(earlier).values().forEach(policy -> granted.add(List.of(policy)));
         guardsByRoute(earlier).forEach((route, policies) -> granted.add(List.of(route, policies)));
-        keySets(earlier).forEach(set -> granted.add(List.of(TokenIssuer.class, set)));
+        signingKeys(earlier).forEach(keys -> granted.add(keys.id));
         granted.add(List.of(earlier.defaults().deniesWithoutRule()));
-        open.values().stream().filter(grant -> granted.contains(grant.id)).forEach(grant -> restored.add(grant.action));
+        open.values().stream().filter(grant -> granted.contains(grant.id)).forEach(restored::add);
         open.keySet().removeAll(granted);
     }
 
     /** One phrase each, such as {@code make the API key "ci" of acme valid again}. */
     public List<String> actions() {
-        return List.copyOf(restored);
+        return restored.stream().map(Grant::action).toList();
+    }
+
+    /** Those of the {@link #actions} that make a secret valid again. */
+    public List<String> credentials() {
+        return restored.stream()
+                .filter(grant -> grant.id.get(0).equals(SECRET))
+                .map(Grant::action)
+                .toList();
     }
 
     private static Stream<Grant> grants(Consumer consumer, Revoked revoked) {
@@ -153,20 +184,24 @@ public final class RestoredAccess {
             if (!revoked.apiKey.test(key.sha256())) {
                 String label = "the API key " + key.label();
                 all.add(new Grant(
-                        List.of("api-key", key.sha256()), key.sha256(), "make " + label + again, key.expires()));
+                        List.of(SECRET, "api-key", key.sha256()),
+                        key.sha256(),
+                        "make " + label + again,
+                        key.expires()));
                 addScopes(key.sha256(), label + " of " + name, key.scopes(), all);
             }
         }
         for (Consumer.SignatureKey key : consumer.signatureKeys()) {
             if (!revoked.signatureKey.test(key.id())) {
                 String label = "the signature key " + key.id();
-                all.add(new Grant(List.of(key.id(), key.material()), key.id(), "make " + label + again, key.expires()));
+                all.add(new Grant(
+                        List.of(SECRET, key.id(), key.material()), key.id(), "make " + label + again, key.expires()));
                 addScopes(key.id(), label + " of " + name, key.scopes(), all);
             }
         }
         consumer.basic()
-                .ifPresent(basic ->
-                        all.add(new Grant(List.of(basic), basic.password(), "make an earlier password" + again)));
+                .ifPresent(basic -> all.add(
+                        new Grant(List.of(SECRET, basic), basic.password(), "make an earlier password" + again)));
         consumer.tokens()
                 .forEach(token -> all.add(
                         new Grant(List.of(token), token.subject(), "make the tokens for " + token.subject() + again)));

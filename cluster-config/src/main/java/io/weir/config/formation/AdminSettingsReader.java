@@ -87,6 +87,10 @@ final class AdminSettingsReader {
     private static final Setting<String> NAME_CLAIM = SETTINGS.value("oidc.name-claim", CLAIM)
             .byDefault("sub")
             .about("The claim with the user's name. The history and the audit log show it after `oidc:`.");
+    private static final Setting<Boolean> TRUST_EMAIL = SETTINGS.value("oidc.trust-email", FLAG)
+            .byDefault("false")
+            .about(
+                    "Whether the claim `email` counts if the issuer sends no `email_verified`. Set it only if users cannot choose their address.");
     private static final Setting<String> ROLE_CLAIM = SETTINGS.value("oidc.role-claim", CLAIM)
             .byDefault("groups")
             .about("The claim whose values give the roles. Write a nested one as `realm_access.roles`.");
@@ -172,6 +176,7 @@ final class AdminSettingsReader {
         Optional<Path> trust = reader.find(ISSUER_TRUST);
         String name = reader.get(NAME_CLAIM);
         String role = reader.get(ROLE_CLAIM);
+        boolean trustsEmail = reader.get(TRUST_EMAIL);
         NodeSettings.AdminClients roles = BY_CLAIM.read(reader);
         Optional<NodeSettings.AdminLogin> login = login(reader);
         if (issuer.isEmpty()) {
@@ -195,7 +200,8 @@ final class AdminSettingsReader {
                     "cannot be used for key discovery (expected " + ServerUrls.SECURE + ", or " + JWKS.key()
                             + " as well)");
         }
-        return Optional.of(new NodeSettings.AdminOidc(issuer.get(), audience, jwks, trust, name, role, roles, login));
+        return Optional.of(
+                new NodeSettings.AdminOidc(issuer.get(), audience, jwks, trust, name, role, trustsEmail, roles, login));
     }
 
     private static Optional<NodeSettings.AdminLogin> login(SettingReader reader) {

@@ -197,6 +197,7 @@ public record NodeSettings(
             Optional<Path> trust,
             String nameClaim,
             String roleClaim,
+            boolean trustsEmail,
             AdminClients roles,
             Optional<AdminLogin> login) {
         public AdminOidc {

@@ -34,4 +34,9 @@ public record FieldEdits(
     public String toString() {
         return "FieldEdits[set=" + set + ", add=" + add + ", remove=" + remove + "]";
     }
+
+    /** Whether they give the backend a secret, or a header whose name suggests a credential. */
+    public boolean setsCredential() {
+        return !secrets.isEmpty() || set.keySet().stream().anyMatch(Uses::isCredential);
+    }
 }

@@ -125,6 +125,11 @@ public interface Policy {
         return List.of();
     }
 
+    /** Whether the requests of one route can make it deny other callers on its other routes and listeners. */
+    default boolean countsForOthers() {
+        return !requestKeys().isEmpty() && requestKeys().stream().noneMatch(RequestKey::isConfined);
+    }
+
     /** Whether listeners can have it, besides routes. Only the node's own modules can serve listeners. */
     default boolean fitsListeners() {
         return this instanceof Errors || this instanceof Maintenance;
@@ -173,6 +178,11 @@ public interface Policy {
                     .map(limit -> new Counts("quota", limit.counter(), keys, limit.allowance.quota()))
                     .distinct()
                     .toList();
+        }
+
+        /** Whether its cost is the units on a bill. A limit that protects a backend, or is only being tried, must not change those. */
+        public boolean setsUnits() {
+            return !shadow && keys.contains(RequestKey.CONSUMER);
         }
 
         public double ratePerSecond() {

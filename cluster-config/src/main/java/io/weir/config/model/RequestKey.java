@@ -44,6 +44,16 @@ public record RequestKey(Kind kind, String name) {
         return kind == Kind.CONSUMER || kind == Kind.CLAIM || kind == Kind.GROUP || kind == Kind.METADATA;
     }
 
+    /** Whether a route can reach only its own count, or that of the caller whom it serves. Clients and routes choose the other keys. */
+    public boolean isConfined() {
+        return requiresConsumer() || kind == Kind.ADDRESS || kind == Kind.ROUTE;
+    }
+
+    /** Whether it has the same value for all clients. */
+    public boolean isCommon() {
+        return kind == Kind.ALL || kind == Kind.ROUTE;
+    }
+
     /** What the key needs from a database. */
     public Optional<Geo.Attribute> geoAttribute() {
         return kind == Kind.COUNTRY

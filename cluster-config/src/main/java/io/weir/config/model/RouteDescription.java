@@ -186,4 +186,32 @@ public record RouteDescription(
         }
         return all;
     }
+
+    /** Whether its backends get credentials of the gateway. */
+    public boolean sendsCredentials(List<Upstream> all) {
+        Set<String> own = upstreams();
+        Stream<FieldEdits> ofPolicies = allPolicies().stream()
+                .flatMap(policy -> policy instanceof Policy.Headers headers
+                        ? Stream.of(headers.request())
+                        : policy instanceof RewritePolicy rewrite
+                                ? Stream.of(rewrite.request().secrets())
+                                : Stream.empty());
+        return all.stream().anyMatch(upstream -> upstream.credentials().isPresent() && own.contains(upstream.name()))
+                || Stream.concat(ofPolicies, branches().stream().flatMap(branch -> branch.requestEdits().stream()))
+                        .anyMatch(FieldEdits::setsCredential);
+    }
+
+    /** The plans that open it. */
+    public List<String> plans() {
+        return policies.stream()
+                .flatMap(policy -> Plan.admittedBy(policy.name()).stream())
+                .toList();
+    }
+
+    /** The limits of the backend's version do not count. */
+    public BilledUnits units() {
+        return BilledUnits.of(policies(Policy.RateLimit.class)
+                .filter(Policy.RateLimit::setsUnits)
+                .toList());
+    }
 }

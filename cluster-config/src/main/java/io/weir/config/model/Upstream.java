@@ -124,6 +124,11 @@ public record Upstream(
                         Optional.empty());
     }
 
+    /** Whether its credential is made from the caller's token. */
+    public boolean exchangesTokens() {
+        return credentials.isPresent() && credentials.get().isOfCaller();
+    }
+
     /** The name in SNI, which the endpoint's certificate must have. */
     public String serverName(Endpoint endpoint) {
         return tls.flatMap(UpstreamTls::serverName)

@@ -47,6 +47,7 @@ public record Parts(
      * @param routes those that it affects; see {@link io.weir.config.change.AffectedRoutes}
      * @param requests of these routes shortly before the change
      * @param errors among those requests
+     * @param ofAllParts whether its author could change all parts. False if 0.5.0 has stored it
      */
     public record Pending(
             long base,
@@ -56,7 +57,8 @@ public record Parts(
             List<String> parts,
             List<String> routes,
             long requests,
-            long errors) {}
+            long errors,
+            boolean ofAllParts) {}
 
     /** @param offset of the text in the stored form */
     record Segment(String name, int offset, String text) {}

@@ -58,6 +58,8 @@ public record PolicyKind<P extends Policy>(
         GUARDS,
         /** With {@link #GUARDS}: it judges the form or the number of requests. Any other guard is a condition in {@code weir access}. */
         ONLY_LIMITS,
+        /** With {@link #GUARDS}: it runs after an adaptation, so that of the backend's version guards the adapted versions too. */
+        FOLLOWS_ADAPTATION,
 
         ONCE_PER_ROUTE,
         /** Its word is a field of routes, in place of {@code to}, and no kind in {@code policies}. Its filter responds. */

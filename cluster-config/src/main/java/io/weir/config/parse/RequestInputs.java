@@ -72,6 +72,13 @@ public record RequestInputs(
                 reads(policies, Variable.Kind.CLIENT_ASN));
     }
 
+    /** These and a further query parameter. */
+    public RequestInputs withParameter(String name) {
+        Set<String> all = new TreeSet<>(query);
+        all.add(name);
+        return new RequestInputs(headers, Set.copyOf(all), groups, metadata, country, asn);
+    }
+
     private static boolean reads(Collection<? extends Policy> policies, Variable.Kind kind) {
         return policies.stream()
                 .flatMap(policy -> policy.variables().stream())

@@ -20,7 +20,8 @@ class PartsTest {
         Parts before = Parts.of("m").with("gone", "g\r\n");
         Parts after = before.without("gone").with("new", "n");
         Parts read = Parts.of(after.awaiting(
-                        new Parts.Pending(1, "a\n\0", 2, 3, after.changedSince(before), List.of("r"), 4, 5), before)
+                        new Parts.Pending(1, "a\n\0", 2, 3, after.changedSince(before), List.of("r"), 4, 5, true),
+                        before)
                 .stored());
         assertThat(read.confirmed()).isEqualTo(after);
         assertThat(read.rolledBack()).isEqualTo(before);

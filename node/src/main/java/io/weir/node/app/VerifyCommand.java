@@ -39,6 +39,7 @@ final class VerifyCommand implements Callable<Integer> {
         try {
             DataDirectory held = DataDirectory.openToRead(dataDir);
             try {
+                NativeLibraries.chooseFolder(dataDir);
                 return verify(System.out);
             } finally {
                 held.close();

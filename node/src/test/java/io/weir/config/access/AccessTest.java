@@ -436,6 +436,88 @@ class AccessTest {
                 .noneMatch(line -> line.contains("avoid the access rules"));
     }
 
+    private static String withRoute(String route, String policy) {
+        return edited(
+                "  - {name: site",
+                "  - {name: old, " + route + ", to: app}\n  - {name: site",
+                "routes:",
+                policy + "\nroutes:");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "/old/** | /{path.**} | true",
+                "/old/** | /orders/admin/users/{path.**} | true",
+                "/old/{id} | /orders/{path.id} | true",
+                "/old/** | /other/{path.**} | false"
+            })
+    void aPathFromATemplateIsComparedToo(String path, String template, boolean reaches) {
+        String text = withRoute(
+                "match: {path: '" + path + "'}, policies: [move]",
+                "  - {name: move, rewrite: {request: {path: '" + template + "'}}}");
+        assertThat(Warnings.of(read(text)).stream()
+                        .anyMatch(line -> line.matches("route \"old\".*avoid the access rules.*")))
+                .isEqualTo(reaches);
+        Access access = new Access(read(text), false);
+        assertThat(new Bypasses(access)
+                        .leadingTo(access.routes().get(1)).stream()
+                                .anyMatch(route -> route.name().equals("old")))
+                .isEqualTo(reaches);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "path | daily | avoid \"daily\" of API \"o/v2\"",
+                "header:V | daily | avoid \"daily\" of API \"o/v2\"",
+                "media-type | office | avoid the access rules of API \"o/v2\"",
+                "path | five | the price (5 units) of API \"o/v2\"",
+                "path | money |"
+            })
+    void anAdaptedVersionIsComparedInAllGuardsAndPrices(String by, String policy, @Nullable String warning) {
+        String text = edited("routes:", "  - {name: five, rate-limit: {key: consumer, rate: 100/s, cost: 5}}\nroutes:")
+                + """
+                apis: [{name: o, path: /o, versioning: {by: "%s"}, policies: [key],
+                        versions: [{name: v1, adapt: {from: v2}}, {name: v2, policies: [%s], to: app}]}]
+                plans: [{name: pro, apis: [o], price: {unit: 1}}]
+                """
+                        .formatted(by, policy);
+        assertThat(Warnings.of(read(text)))
+                .filteredOn(line -> line.startsWith("API \"o/v1\""))
+                .hasSize(warning == null ? 0 : 1)
+                .allMatch(line -> line.contains(String.valueOf(warning)));
+    }
+
+    @Test
+    void anotherServerThatDecidesIsAGain() {
+        assertThat(gains(":9003", ":9004"))
+                .containsExactly("route metrics: anyone from 10.0.0.0/16, if authz allows it");
+        assertThat(effects(edited(":9003\"", ":9003\", \"127.0.0.1:9004\""), BASE)
+                        .newAccess())
+                .isEmpty();
+        assertThat(gains("audience: api", "audience: api, jwks: 'https://other.test/keys'"))
+                .singleElement()
+                .asString()
+                .startsWith("route reports: ");
+    }
+
+    @Test
+    void aProxyThatIsNoLongerTrustedIsAGain() {
+        String behindProxy = edited(":8080\"", ":8080\", trusted: [10.0.0.5]");
+        assertThat(effects(behindProxy, BASE).newAccess())
+                .anyMatch(gain -> gain.routes().contains("metrics"));
+    }
+
+    @Test
+    void aRenamedConsumerGainsNothingWithItsKeys() {
+        assertThat(gains("name: ann,", "name: anne,")).noneMatch(line -> line.contains("API key"));
+        assertThat(gains("name: bob,", "name: rob, groups: [staff],", "consumer: bob", "consumer: rob"))
+                .anyMatch(line -> line.contains("admin") && line.contains("API key"));
+    }
+
     @Test
     void aHeaderThatIsFilledAfterExtAuthzGetsAWarning() {
         String api = BASE

@@ -51,6 +51,7 @@ class IssuedTokensTest {
                 Optional.empty(),
                 "sub",
                 "realm.roles",
+                false,
                 new AdminClients(List.of("staff"), List.of("on-call"), List.of("platform", "root")),
                 Optional.empty());
         node.issuer = OidcAdminRoles.of(oidc, providers(), revocations, workers);
@@ -189,6 +190,7 @@ class IssuedTokensTest {
                 Optional.empty(),
                 "sub",
                 "groups",
+                false,
                 new AdminClients(List.of("staff"), List.of(), List.of()),
                 Optional.empty());
         node.issuer = OidcAdminRoles.of(oidc, providers(), revocations, workers);

@@ -121,6 +121,18 @@ class ImportModelsTest {
                 .containsExactly("gpt-old: Weir does not count citation_cost_per_token");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\"0,00001\"", "\"n/a\"", "null", "NaN", "-1"})
+    void aModelWhosePriceCannotBeReadIsLeftOut(String price) throws IOException {
+        Conversion result = convert(Format.PRICES, LITELLM_PRICES.replace("1.5e-05", price), ImportOptions.Prices.NONE);
+
+        assertThat(flat(result)).contains("gpt-old").doesNotContain("gpt-a");
+        assertThat(reasons(result, Verdict.NOT_POSSIBLE))
+                .singleElement()
+                .asString()
+                .startsWith("gpt-a: it is left out, because output_cost_per_token cannot be read");
+    }
+
     @Test
     void takesTheChosenProvidersAndModels() throws IOException {
         assertThat(flat(convert(

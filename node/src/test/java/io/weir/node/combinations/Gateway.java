@@ -60,16 +60,17 @@ final class Gateway implements AutoCloseable {
         for (Map.Entry<String, String> secret : SECRETS.entrySet()) {
             Files.writeString(folder.resolve(secret.getKey()), secret.getValue());
         }
+        node = start(folder, document(""));
+    }
+
+    /** One node of the code under test, or of the release in {@code weir.release}. */
+    static NodeCluster start(Path folder, String document) throws IOException, InterruptedException {
         String release = System.getProperty("weir.release", "");
         String setting = "weir.cluster.secret-file=" + folder.resolve("secret");
-        node = release.isEmpty()
-                ? EmbeddedCluster.start(folder, 1, document(""), setting)
+        return release.isEmpty()
+                ? EmbeddedCluster.start(folder, 1, document, setting)
                 : ProcessCluster.startRelease(
-                        folder,
-                        1,
-                        document(""),
-                        PreviousRelease.valueOf(release).classPath(),
-                        setting);
+                        folder, 1, document, PreviousRelease.valueOf(release).classPath(), setting);
     }
 
     /** Puts listeners and upstreams before the rest, and fills in the names of files. */

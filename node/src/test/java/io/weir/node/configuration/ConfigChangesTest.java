@@ -101,7 +101,7 @@ class ConfigChangesTest {
         usage.start();
         ConfigControl config = ConfigControl.start(
                 system, calls, directory.resolve(name), new FakeStager(), Optional.of(Configuration.of(MAIN)));
-        config.watch(usage);
+        config.watch(usage, new Rollbacks());
         FakeNode node = new FakeNode();
         node.config = config;
         node.usage = usage;

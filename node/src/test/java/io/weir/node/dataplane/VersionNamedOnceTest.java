@@ -32,6 +32,10 @@ final class VersionNamedOnceTest {
             query:v          | /a?v=v2&%76=v3 |                                             | 400
             media-type       | /a      | Accept: application/vnd.x.v2+json                  | 200
             media-type       | /a      | Accept: application/vnd.x.v2+json, application/vnd.x.v3+json | 200
+            media-type       | /a      | Accept: application/vnd.x.v2+json;Content-Type: application/vnd.x.v3+json | 400
+            media-type       | /a      | Content-Type: application/vnd.x.V3+json            | 400
+            media-type       | /a      | Accept: application/json, application/vnd.x.V3+json | 400
+            media-type       | /a      | Accept: application/vnd.x.v2+json;Content-Type: application/json | 200
             """)
     void onlyTheVersionThatWasChosenIsAskedFor(String by, String target, String fields, int status) {
         String document =

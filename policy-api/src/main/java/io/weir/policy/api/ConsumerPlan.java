@@ -1,5 +1,6 @@
 package io.weir.policy.api;
 
+import io.weir.config.model.CallerNames;
 import io.weir.config.model.Consumer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
@@ -78,6 +79,12 @@ public record ConsumerPlan(
     public ConsumerPlan withGroups(Set<String> others) {
         return new ConsumerPlan(
                 name, others, knownGroups, plan, declared, keyBytes, externalId, metadata, disabled, key);
+    }
+
+    /** A copy with the key that its name has in this place; see {@link CallerNames}. */
+    public ConsumerPlan in(String place) {
+        byte[] own = CallerNames.key(place, name).getBytes(StandardCharsets.UTF_8);
+        return new ConsumerPlan(name, groups, knownGroups, plan, declared, own, externalId, metadata, disabled);
     }
 
     /** A consumer that is not in the configuration. */

@@ -70,6 +70,14 @@ public interface FilterContext {
 
     void identify(Identity identity);
 
+    /**
+     * The bearer token that authentication has accepted, if a backend of the route gets it, or another one in exchange for it. A response
+     * may then depend on all its claims. Otherwise null. Allocates.
+     */
+    default @Nullable String tokenForBackend() {
+        return null;
+    }
+
     /** The request that the backend will get. */
     UpstreamRequest request();
 
@@ -132,6 +140,9 @@ public interface FilterContext {
 
         /** Names the policy that denies the request, where a route may have several of its kind. */
         default void deniedBy(String policy) {}
+
+        /** Call before a denial that the client has not caused alone. Otherwise a 4xx counts towards its ban. */
+        default void blame(Blame whose) {}
 
         /** The API key that the request has, even if it is no longer valid. */
         default void apiKey(ConsumerPlan owner, String name) {}

@@ -36,12 +36,22 @@ public record Identity(
      * caller that is no consumer also has its issuer in it, because the subjects of two issuers may have the same name.
      */
     public @Nullable String ownerKey() {
-        if (method.equals("anonymous")) {
+        if (isAnonymous()) {
             return null;
         }
         return consumer.declared()
                 ? consumer.key()
                 : method + " " + claims.getOrDefault("iss", "") + "\n" + consumer.name();
+    }
+
+    /** Whether it stands for all callers without a credential. */
+    public boolean isAnonymous() {
+        return method.equals("anonymous");
+    }
+
+    /** A copy whose limits and bans are apart from those that its name has elsewhere. */
+    public Identity in(String place) {
+        return new Identity(consumer.in(place), method, scopes, claims, requestLines, lifetime);
     }
 
     /** A copy with these scopes. */

@@ -62,6 +62,11 @@ public interface PolicyModule extends PolicyKind.Provider {
             return InstantSource.system();
         }
 
+        /** A new queue for work on the bodies of requests. The node's budget for bodies bounds the memory of those that wait. */
+        default BoundedWork bodyWorkers() {
+            return workers(1_000);
+        }
+
         /** A new queue for work that takes too long for an event loop. */
         BoundedWork workers(int maxWaiting);
 

@@ -108,7 +108,11 @@ public record RouteRules(
     }
 
     public RequestInputs inputs() {
-        return RequestInputs.of(policies, adaptations);
+        RequestInputs read = RequestInputs.of(policies, adaptations);
+        return api.map(Api::versioning)
+                .filter(versioning -> versioning.by() == Api.By.QUERY)
+                .map(versioning -> read.withParameter(versioning.name()))
+                .orElse(read);
     }
 
     /** Empty where there are no rules. */

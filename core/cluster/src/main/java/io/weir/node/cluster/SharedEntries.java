@@ -3,11 +3,15 @@ package io.weir.node.cluster;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
+import io.weir.node.log.Rows;
 import io.weir.node.support.ReplicationResult;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** One set of the {@link ClusterLog}: a map from ids to short texts. Thread-safe, never blocks. */
@@ -15,6 +19,8 @@ public final class SharedEntries {
     private final ClusterLog log;
     private final String set;
     private final CompletableFuture<Void> subscribed;
+
+    private volatile Function<Change, List<Rows>> companions = change -> List.of();
 
     private SharedEntries(ClusterLog log, String set, CompletionStage<Void> subscribed) {
         this.log = log;
@@ -34,6 +40,18 @@ public final class SharedEntries {
         return new SharedEntries(log, set, log.subscribeLasting(set, listener));
     }
 
+    /** @param rows what this node writes in one command with the change of an entry. It must not block */
+    public void writeAlong(Function<Change, List<Rows>> rows) {
+        companions = rows;
+    }
+
+    private Command command(Map<String, String> texts) {
+        Command command = Command.of(set, texts);
+        return command.plus(command.changes().stream()
+                .flatMap(change -> companions.apply(change).stream())
+                .toList());
+    }
+
     /** @param text not empty */
     public CompletionStage<ReplicationResult> put(String id, String text) {
         return putAll(Map.of(id, text));
@@ -45,22 +63,22 @@ public final class SharedEntries {
 
     /** All or none. An empty text removes its entry. The result lists the members that have applied them. */
     public CompletionStage<ReplicationResult> putAll(Map<String, String> texts) {
-        return log.writeAndReport(Command.of(set, texts));
+        return log.writeAndReport(command(texts));
     }
 
     /** As {@link #putAll}, but completes with whether a majority has them on disk, and asks no member. */
     public CompletionStage<Boolean> store(Map<String, String> texts) {
-        return log.write(Command.of(set, texts), ClusterLog.TIMEOUT).handle((position, failure) -> failure == null);
+        return log.write(command(texts), ClusterLog.TIMEOUT).handle((position, failure) -> failure == null);
     }
 
     /** Does not wait, and may be lost. */
     public void publish(String id, String text) {
-        log.publish(Command.of(set, Map.of(id, text)));
+        log.publish(command(Map.of(id, text)));
     }
 
     /** Removes obsolete entries without waiting. */
     public void forget(Collection<String> ids) {
-        log.publish(Command.of(ids.stream().map(id -> Change.put(set, id, "")).toList()));
+        log.publish(command(ids.stream().distinct().collect(Collectors.toMap(id -> id, id -> ""))));
     }
 
     /** See {@link ClusterLog#caughtUp}. */

@@ -5,9 +5,8 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
-import java.net.Inet6Address;
+import io.weir.protocol.http.value.ClientAddress;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +23,6 @@ final class AdminLoginLimiter {
 
     private static final long MIN_NANOS = 1_000_000_000L;
     private static final int MAX_ADDRESSES = 10_000;
-    private static final int IPV6_NETWORK_BYTES = 8;
 
     private final Limiter limiter;
     private final Executor executor;
@@ -35,12 +33,8 @@ final class AdminLoginLimiter {
         this.executor = executor;
     }
 
-    /** The limit key: the address, or for IPv6 the network, since one customer controls all of it. */
     static String key(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        return address instanceof Inet6Address
-                ? HexFormat.of().formatHex(Arrays.copyOf(bytes, IPV6_NETWORK_BYTES))
-                : HexFormat.of().formatHex(bytes);
+        return ClientAddress.key(address.getAddress());
     }
 
     /** Nanoseconds for which the key remains blocked; 0 if it is not. */

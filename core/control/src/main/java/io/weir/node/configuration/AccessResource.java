@@ -1,6 +1,7 @@
 package io.weir.node.configuration;
 
 import io.weir.config.access.Access;
+import io.weir.config.access.Bypasses;
 import io.weir.config.access.Caller;
 import io.weir.config.access.Grant;
 import io.weir.config.change.RestoredAccess;
@@ -99,7 +100,37 @@ public final class AccessResource implements AdminExtension {
                         grant -> entries.add(entry(route, grant, candidates.filter(any -> grant.needsCredential()))));
             }
         }
+        if (call.query("route").isPresent()) {
+            entries.addAll(throughOthers(access, routes, caller));
+            closed.removeIf(
+                    name -> entries.stream().anyMatch(entry -> entry.route().equals(name)));
+        }
         return new AccessReport(live.revision(), entries, closed, unknown);
+    }
+
+    /** The ways into the other routes through which the backends of these get the same requests. */
+    private static List<AccessReport.Entry> throughOthers(
+            Access access, List<RouteDescription> routes, Optional<Caller> caller) {
+        Bypasses bypasses = new Bypasses(access);
+        List<AccessReport.Entry> entries = new ArrayList<>();
+        for (RouteDescription route : routes) {
+            for (RouteDescription other : bypasses.leadingTo(route)) {
+                if (routes.contains(other)) {
+                    continue;
+                }
+                List<Grant> grants = access.grants(other);
+                for (Grant grant : caller.map(one -> one.left(grants)).orElse(grants)) {
+                    entries.add(new AccessReport.Entry(
+                            route.name(),
+                            (caller.isPresent() ? grant.how() : grant.who()) + ", through the route " + other.name(),
+                            caller.isPresent() ? !grant.isCertain() : grant.isConditional(),
+                            grant.rules(),
+                            null,
+                            null));
+                }
+            }
+        }
+        return entries;
     }
 
     /** The name of an API stands for its versions. */

@@ -44,6 +44,7 @@ final class AutomaticRollback {
     private final ClusterUsage usage;
     private final NodeCalls calls;
     private final InstantSource clock;
+    private final Rollbacks rollbacks;
     /** Newest first. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
@@ -72,7 +73,9 @@ final class AutomaticRollback {
         }
     }
 
-    AutomaticRollback(ConfigService config, ClusterUsage usage, NodeCalls calls, InstantSource clock) {
+    AutomaticRollback(
+            ConfigService config, ClusterUsage usage, NodeCalls calls, InstantSource clock, Rollbacks rollbacks) {
+        this.rollbacks = rollbacks;
         this.config = config;
         this.usage = usage;
         this.calls = calls;
@@ -185,6 +188,10 @@ final class AutomaticRollback {
                 .join();
         if (pending && outcome instanceof Outcome.Accepted) {
             LOG.warn("{}", message);
+            Pending undone = watched.orElseThrow();
+            rollbacks
+                    .announce(new Rollbacks.Rollback(undone.sinceMillis(), undone.routes(), !undone.ofAllParts()))
+                    .thenAccept(notes -> notes.forEach(note -> LOG.warn("{}", note)));
         }
         return outcome;
     }

@@ -8,6 +8,7 @@ import io.weir.node.admin.ChangeOptions;
 import io.weir.node.admin.ConfigService.Outcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -16,14 +17,20 @@ import java.util.function.UnaryOperator;
  * @param target the object, if the change is about just one
  * @param edit may throw {@code AdminException}; runs again if  another node makes a revision first
  * @param restores it returns to an earlier state, which must work whatever has been stored since
+ * @param undoesAfter it undoes changes that were made after this revision
  */
-record ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperator<Parts> edit, boolean restores) {
+record ConfigChange(
+        ChangeOptions options,
+        Optional<Target> target,
+        UnaryOperator<Parts> edit,
+        boolean restores,
+        OptionalLong undoesAfter) {
     ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperator<Parts> edit) {
-        this(options, target, edit, false);
+        this(options, target, edit, false, OptionalLong.empty());
     }
 
-    static ConfigChange restoring(ChangeOptions options, UnaryOperator<Parts> edit) {
-        return new ConfigChange(options, Optional.empty(), edit, true);
+    static ConfigChange restoring(ChangeOptions options, OptionalLong undoesAfter, UnaryOperator<Parts> edit) {
+        return new ConfigChange(options, Optional.empty(), edit, true, undoesAfter);
     }
 
     record Target(String section, String name) {}

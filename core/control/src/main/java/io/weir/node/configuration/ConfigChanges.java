@@ -83,7 +83,12 @@ public final class ConfigChanges {
     private record Edited(Waiting waiting, String diff) {}
 
     /** What a change consults besides the configuration. */
-    public record Services(ClusterView cluster, ClusterUsage usage, ConsumerStore consumers, ChangeChecks checks) {}
+    public record Services(
+            ClusterView cluster,
+            ClusterUsage usage,
+            ConsumerStore consumers,
+            ChangeChecks checks,
+            Rollbacks rollbacks) {}
 
     ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking, NodeClock clock) {
         this.clock = clock;
@@ -97,7 +102,26 @@ public final class ConfigChanges {
         return baseline(change.options())
                 .thenCompose(usage -> enqueue(new Waiting(change, usage, clock.nanos(), new CompletableFuture<>())))
                 .thenCompose(applied -> missing(applied.accepted())
-                        .thenApplyAsync(missing -> response(call, change.options(), applied, missing), blocking));
+                        .thenCombineAsync(
+                                afterRollback(change, applied),
+                                (missing, notes) -> response(call, change.options(), applied, missing, notes),
+                                blocking));
+    }
+
+    /** What the features report about a rollback; empty after any other change. */
+    private CompletionStage<List<String>> afterRollback(ConfigChange change, Applied applied) {
+        if (change.undoesAfter().isEmpty()
+                || change.options().dryRun()
+                || applied.changes().isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return ports.rollbacks()
+                .announce(
+                        config,
+                        change.undoesAfter().getAsLong(),
+                        applied.before().document(),
+                        applied.after().document(),
+                        change.options().caller().isLimited());
     }
 
     private CompletionStage<List<String>> missing(Outcome.Accepted accepted) {
@@ -272,7 +296,11 @@ public final class ConfigChanges {
             ConsumerMove.requireNoConflict(ports.consumers().consumers(), base.document(), next.document());
         }
         if (options.noNewAccess()) {
-            requireNoNewAccess(effects(base.configuration(), next).newAccess());
+            requireNoNewAccess(effects(
+                            base.configuration(),
+                            next,
+                            withHistory(restored(base.configuration(), next).ofCredentials()))
+                    .newAccess());
         }
         if (after.pending().isPresent()
                 && config.read(after.rolledBack().stored(), Parts.MAIN)
@@ -294,14 +322,16 @@ public final class ConfigChanges {
                 after.changedSince(before),
                 routes,
                 rate.requests(),
-                rate.errors());
+                rate.errors(),
+                !options.caller().isLimited());
         return Optional.of(new Configuration(after.awaiting(pending, before).stored(), next.document()));
     }
 
-    private ChangeEffects effects(Configuration before, Configuration after) {
+    private ChangeEffects effects(Configuration before, Configuration after, RestoredAccess restored) {
         StoredConsumers stored = ports.consumers().consumers();
         return ChangeEffects.between(
-                before.document(), after.document(), stored.hasCustomers(), stored::has, clock.instant());
+                        before.document(), after.document(), stored.hasCustomers(), stored::has, clock.instant())
+                .with(restored);
     }
 
     private static void requireNoNewAccess(List<AccessReport.Gain> gains) {
@@ -364,7 +394,7 @@ public final class ConfigChanges {
         StoredConsumers stored = ports.consumers().consumers();
         List<String> warnings = new ArrayList<>(Warnings.of(next.document(), stored::has));
         warnings.addAll(ConsumerMove.warnings(stored, next.document()));
-        warnings.addAll(ports.checks().warnings(next.document()));
+        warnings.addAll(ports.checks().warnings(base.document(), next.document()));
         warnings.addAll(PlanChanges.warnings(base.document(), next.document()));
         Optional<Pending> pending = Parts.pendingOf(next.text());
         if (accepted.revision() == base.revision() && pending.isPresent()) {
@@ -387,13 +417,13 @@ public final class ConfigChanges {
         }
     }
 
+    private RestoredAccess restored(Configuration before, Configuration after) {
+        return new RestoredAccess(
+                before.document(), after.document(), ports.checks().revoked(), clock.instant());
+    }
+
     /** Reads the earlier revisions, if the change grants anything. Blocks. */
-    private List<String> restoredAccess(Applied applied) {
-        RestoredAccess access = new RestoredAccess(
-                applied.before().document(),
-                applied.after().document(),
-                ports.checks().revoked(),
-                clock.instant());
+    private RestoredAccess withHistory(RestoredAccess access) {
         if (access.needsHistory()) {
             for (ConfigService.Revision earlier :
                     config.history().toCompletableFuture().join()) {
@@ -407,7 +437,7 @@ public final class ConfigChanges {
                 }
             }
         }
-        return access.actions();
+        return access;
     }
 
     /** Blocks in a dry run. */
@@ -425,7 +455,8 @@ public final class ConfigChanges {
         return Stream.concat(applied.warnings().stream(), inherited.stream()).toList();
     }
 
-    private HttpResponse response(AdminRequest call, ChangeOptions options, Applied applied, List<String> missing) {
+    private HttpResponse response(
+            AdminRequest call, ChangeOptions options, Applied applied, List<String> missing, List<String> notes) {
         List<String> lines =
                 applied.changes().stream().map(ResourceChange::toString).toList();
         call.attempt().changed(lines);
@@ -435,7 +466,8 @@ public final class ConfigChanges {
                 .filter(change -> change.kind() == ResourceChange.Kind.CONSUMER)
                 .map(ResourceChange::name)
                 .collect(Collectors.toSet());
-        ChangeEffects effects = options.dryRun() ? effects(applied.before(), applied.after()) : null;
+        RestoredAccess restored = options.dryRun() ? withHistory(restored(applied.before(), applied.after())) : null;
+        ChangeEffects effects = restored == null ? null : effects(applied.before(), applied.after(), restored);
         HttpResponse response = AdminResponses.json(
                 200,
                 new ConfigReport(
@@ -443,7 +475,8 @@ public final class ConfigChanges {
                         applied.accepted().hash(),
                         options.dryRun(),
                         lines,
-                        warnings(options, applied),
+                        Stream.concat(warnings(options, applied).stream(), notes.stream())
+                                .toList(),
                         missing,
                         applied.changes().stream().map(ResourceChange::report).toList(),
                         applied.diff(),
@@ -454,7 +487,7 @@ public final class ConfigChanges {
                                 .stream()
                                 .filter(key -> own.contains(key.consumer()))
                                 .toList(),
-                        options.dryRun() ? restoredAccess(applied) : null,
+                        restored == null ? null : restored.actions(),
                         options.dryRun()
                                 ? UnknownNames.introduced(
                                         applied.before().document(),

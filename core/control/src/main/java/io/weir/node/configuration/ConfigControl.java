@@ -88,8 +88,8 @@ public final class ConfigControl implements ConfigService {
     }
 
     /** Starts the automatic rollback of pending changes, and the copying of revisions that this node has missed. */
-    public void watch(ClusterUsage usage) {
-        AutomaticRollback rollback = new AutomaticRollback(this, usage, calls, NodeScope.clock(system));
+    public void watch(ClusterUsage usage, Rollbacks rollbacks) {
+        AutomaticRollback rollback = new AutomaticRollback(this, usage, calls, NodeScope.clock(system), rollbacks);
         liveState.onActivate(Periodic.onDemandBlocking(
                 system, "automatic-rollback", AutomaticRollback.INTERVAL, rollback::poll)::wake);
         HistoryCopier copier = new HistoryCopier(staging.store(), calls, blocking);

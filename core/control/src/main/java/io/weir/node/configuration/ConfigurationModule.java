@@ -9,15 +9,24 @@ import io.weir.node.usage.ClusterUsage;
 /** The admin resources of revisions, routes and access. */
 public final class ConfigurationModule implements NodeModule {
     @Override
+    public void start(NodeContext node) {
+        node.provide(Rollbacks.class, new Rollbacks());
+    }
+
+    @Override
     public void open(NodeContext node) {
-        node.get(ConfigControl.class).watch(node.get(ClusterUsage.class));
+        node.get(ConfigControl.class).watch(node.get(ClusterUsage.class), node.get(Rollbacks.class));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
         ConsumerStore consumers = admin.get(ConsumerStore.class);
         ConfigChanges.Services services = new ConfigChanges.Services(
-                admin.ports().cluster(), admin.get(ClusterUsage.class), consumers, admin.changes());
+                admin.ports().cluster(),
+                admin.get(ClusterUsage.class),
+                consumers,
+                admin.changes(),
+                admin.get(Rollbacks.class));
         admin.add(admin.provide(
                 ConfigResource.class, new ConfigResource(admin.system(), admin.config(), services, admin.blocking())));
         admin.add(new RouteResource(admin.config()));

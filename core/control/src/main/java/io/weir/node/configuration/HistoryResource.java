@@ -21,6 +21,7 @@ import io.weir.protocol.admin.RevisionsReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -143,22 +144,27 @@ final class HistoryResource {
         ChangeOptions options =
                 ChangeOptions.of(call, "reverted revision " + id).ofRevision();
         return base(id).thenCompose(base -> {
-                    if (base.equals("0")) {
-                        throw AdminException.of(
-                                409,
-                                "cannot-be-reverted",
-                                "The revision cannot be undone by itself",
-                                "Revision " + id + " is the first configuration.");
-                    }
-                    return parts(base);
-                })
-                .thenCombine(parts(id), (before, after) -> new Revert(id, before, after))
-                .thenCompose(revert -> {
-                    revert.after()
-                            .changedSince(revert.before())
-                            .forEach(part -> PartAccess.require(call.caller(), part));
-                    return changes.submit(call, ConfigChange.restoring(options, revert::applyTo));
-                });
+            if (base.equals("0")) {
+                throw AdminException.of(
+                        409,
+                        "cannot-be-reverted",
+                        "The revision cannot be undone by itself",
+                        "Revision " + id + " is the first configuration.");
+            }
+            return parts(base)
+                    .thenCombine(parts(id), (before, after) -> new Revert(id, before, after))
+                    .thenCompose(revert -> {
+                        revert.after()
+                                .changedSince(revert.before())
+                                .forEach(part -> PartAccess.require(call.caller(), part));
+                        return changes.submit(call, ConfigChange.restoring(options, number(base), revert::applyTo));
+                    });
+        });
+    }
+
+    /** Empty for a revision that only this node has had. */
+    private static OptionalLong number(String id) {
+        return id.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(id)) : OptionalLong.empty();
     }
 
     private CompletionStage<HttpResponse> compare(AdminRequest call, String from, String to) {
@@ -203,9 +209,10 @@ final class HistoryResource {
                         "restored " + part.map(name -> "part " + name + " of ").orElse("") + "revision " + id)
                 .ofRevision();
         return parts(id)
-                .thenCompose(earlier -> changes.submit(call, ConfigChange.restoring(options, live -> part.map(
-                                name -> live.with(name, partOf(earlier, id, name)))
-                        .orElseGet(() -> earlier.confirmed().withRollouts(live.rollouts())))));
+                .thenCompose(
+                        earlier -> changes.submit(call, ConfigChange.restoring(options, number(id), live -> part.map(
+                                        name -> live.with(name, partOf(earlier, id, name)))
+                                .orElseGet(() -> earlier.confirmed().withRollouts(live.rollouts())))));
     }
 
     private static String partOf(Parts revision, String id, String part) {
@@ -241,6 +248,7 @@ final class HistoryResource {
                 ConfigChange.restoring(
                         ChangeOptions.of(call, verb + " the change after revision " + shown)
                                 .ofRevision(),
+                        OptionalLong.of(shown),
                         parts -> {
                             Pending pending = parts.pending()
                                     .filter(change -> change.base() == shown)

@@ -3,6 +3,7 @@ package io.weir.node.configuration;
 import io.weir.config.change.SecretRecipients;
 import io.weir.config.change.SecretRecipients.Recipient;
 import io.weir.config.change.TextDiff;
+import io.weir.config.change.UnitChange;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
@@ -86,7 +87,7 @@ public final class PartAccess {
         }
     }
 
-    /** Patterns and tags let a part's routes join and leave a plan, whose quota and bill they then share. */
+    /** Patterns and tags let a part's routes join and leave a plan, whose quota and bill they then share. Limits set what they cost. */
     static void checkPlans(AdminCaller caller, Configuration before, Configuration after, PartIndex index) {
         if (before.document().plans().isEmpty() && after.document().plans().isEmpty()) {
             return;
@@ -108,6 +109,17 @@ public final class PartAccess {
                         caller,
                         "change which routes the plan " + plan.name() + " selects (expected " + plan.name()
                                 + " in plans of the part's scope)");
+            }
+        }
+        for (UnitChange change : UnitChange.between(before.document(), after.document())) {
+            for (String plan : change.route().plans()) {
+                if (scope == null || !Scope.lists(scope.plans(), plan)) {
+                    throw denied(
+                            caller,
+                            "bill a request of " + change.route().label() + " as "
+                                    + change.route().units() + " instead of " + change.before() + " (expected " + plan
+                                    + " in plans of the part's scope)");
+                }
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.weir.node.configuration;
 
+import io.weir.config.access.SharedCounts;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
@@ -82,9 +83,9 @@ final class PartScope {
         PartText after = index.of(next.parts(), caller.part());
         GatewayConfig document = next.document();
         Scope scope = document.defaults().parts().get(caller.part());
+        References added = References.of(after, document, any -> true)
+                .without(References.of(before, live.document(), any -> true));
         if (scope == null) {
-            References added = References.of(after, document, any -> true)
-                    .without(References.of(before, live.document(), any -> true));
             // Even without a scope, the credentials of another team's upstream are not this one's to use.
             for (Upstream upstream : document.upstreams()) {
                 if (upstream.credentials().isPresent() && added.upstreams.contains(upstream.name())) {
@@ -99,6 +100,7 @@ final class PartScope {
         PartScope check = new PartScope(caller, scope, before, after);
         check.checkFields();
         check.checkObjects(document);
+        check.checkCounts(added.policies, live.document(), document);
         check.checkEndpoints(live.document(), document);
         Set<String> touched = Stream.of("routes", "apis", "policies")
                 .flatMap(section -> check.changed(section).stream().map(item -> section + "/" + item.name()))
@@ -112,14 +114,13 @@ final class PartScope {
     private record References(Set<String> upstreams, Set<String> policies) {
         /** @param wanted selects among its objects, as {@code routes/NAME}. A route counts also if one of its policies does */
         static References of(PartText part, GatewayConfig document, Predicate<String> wanted) {
-            Set<String> routes = names(part, "routes");
-            Set<String> apis = names(part, "apis");
+            Predicate<RouteDescription> isOwn = routesOf(part);
             Set<String> own = names(part, "policies");
             References found = new References(new TreeSet<>(), new TreeSet<>());
             for (RouteDescription route : RouteDescription.of(document)) {
                 String name =
                         route.version().map(version -> version.api().name()).orElse(route.name());
-                if ((route.version().isPresent() ? apis : routes).contains(name)
+                if (isOwn.test(route)
                         && (wanted.test((route.version().isPresent() ? "apis/" : "routes/") + name)
                                 || route.allPolicies().stream()
                                         .anyMatch(policy -> wanted.test("policies/" + policy.name())))) {
@@ -155,6 +156,45 @@ final class PartScope {
         added.policies.stream()
                 .filter(name -> !scope.policies().isEmpty() || !shared.contains(name))
                 .forEach(name -> require(scope.policies(), name, "use the policy " + name, "policies"));
+    }
+
+    /** A team's routes could use up a limit that other routes share, or get their clients banned. */
+    private void checkCounts(Set<String> added, GatewayConfig live, GatewayConfig document) {
+        SharedCounts.moved(live, document).stream()
+                .filter(move -> !routesOf(after).test(move.route()))
+                .map(move -> move.policy().name())
+                .forEach(name -> require(
+                        scope.policies(),
+                        name,
+                        "make the counts of the policy " + name + " start anew for the routes of others",
+                        "policies"));
+        for (Policy policy : document.policies()) {
+            if (added.contains(policy.name()) && policy.countsForOthers() && isUsedByOthers(policy, document)) {
+                require(
+                        scope.policies(),
+                        policy.name(),
+                        "begin to use the policy " + policy.name()
+                                + ", whose counts the routes or listeners of others share",
+                        "policies");
+            }
+        }
+    }
+
+    private boolean isUsedByOthers(Policy policy, GatewayConfig document) {
+        Predicate<RouteDescription> own = routesOf(after);
+        return document.listeners().stream()
+                        .anyMatch(listener -> listener.policies().contains(policy.name()))
+                || RouteDescription.of(document).stream()
+                        .anyMatch(
+                                route -> !own.test(route) && route.allPolicies().contains(policy));
+    }
+
+    private static Predicate<RouteDescription> routesOf(PartText part) {
+        Set<String> routes = names(part, "routes");
+        Set<String> apis = names(part, "apis");
+        return route -> route.version()
+                .map(version -> apis.contains(version.api().name()))
+                .orElseGet(() -> routes.contains(route.name()));
     }
 
     /** Another name for a server gets through, so this is no substitute for a firewall. */

@@ -1,9 +1,11 @@
 package io.weir.node.consumers;
 
+import io.weir.config.model.CallerNames;
 import io.weir.config.model.Consumer;
 import io.weir.config.parse.ConsumerJson;
 import io.weir.node.log.RowNames;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -34,6 +36,10 @@ public final class ConsumerKeys {
 
     /** The key for a name or a {@link #label}. */
     public String of(String name) {
+        Optional<String> inPlace = CallerNames.keyOfShown(name);
+        if (inPlace.isPresent() && !stored.has(name) && !isConfigured(name)) {
+            return inPlace.get();
+        }
         Matcher label = LABEL.matcher(name);
         if (label.matches() && !stored.has(name) && !isConfigured(name)) {
             return Consumer.key(Consumer.keyOfUndeclared(label.group(1)), label.group(2) == null ? "" : label.group(2));
@@ -43,6 +49,9 @@ public final class ConsumerKeys {
 
     /** What a report shows for a key. The name in the key may be {@link RowNames#bounded}. */
     public String label(String key) {
+        if (CallerNames.hasPlace(key)) {
+            return CallerNames.shown(key);
+        }
         String name = Consumer.nameOf(key).replace(Consumer.ID_SEPARATOR, '\ufffd');
         String id = Consumer.idOf(key);
         return id.equals(currentId(name)) ? name : name + (id.isEmpty() ? " (former)" : " (former " + id + ")");

@@ -32,5 +32,10 @@ public final class ConsumersModule implements NodeModule {
     public void addAdmin(AdminParts admin) {
         admin.add(
                 new ConsumerResource(admin.system(), admin.get(ConsumerStore.class), admin.config(), admin.blocking()));
+        UnknownPlans plans = new UnknownPlans(admin.get(StoredConsumers.class), admin.clock(), admin.blocking());
+        admin.status()
+                .add(
+                        "plans of the stored consumers",
+                        () -> plans.findings(admin.config().live().document()));
     }
 }

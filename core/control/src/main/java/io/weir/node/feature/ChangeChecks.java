@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** What the modules have to say about a change of the configuration, and about who has access. */
 public final class ChangeChecks {
-    private final List<Function<GatewayConfig, List<String>>> warnings = new ArrayList<>();
+    private final List<BiFunction<GatewayConfig, GatewayConfig, List<String>>> warnings = new ArrayList<>();
     private final List<Counts> counts = new ArrayList<>();
     private RestoredAccess.Revoked revoked = new RestoredAccess.Revoked(name -> false, hash -> false, id -> false);
 
@@ -22,14 +22,14 @@ public final class ChangeChecks {
         Stream<CompletionStage<List<String>>> of(Consumer consumer, GatewayConfig config);
     }
 
-    /** @param warning gets the configuration after a change */
-    public void addWarnings(Function<GatewayConfig, List<String>> warning) {
+    /** @param warning gets the configuration before and after a change. It may block */
+    public void addWarnings(BiFunction<GatewayConfig, GatewayConfig, List<String>> warning) {
         warnings.add(warning);
     }
 
-    public List<String> warnings(GatewayConfig next) {
+    public List<String> warnings(GatewayConfig before, GatewayConfig next) {
         return warnings.stream()
-                .flatMap(warning -> warning.apply(next).stream())
+                .flatMap(warning -> warning.apply(before, next).stream())
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.tokens;
 
+import io.weir.node.admin.AdminTokens;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -8,7 +9,9 @@ import io.weir.node.feature.NodeModule;
 public final class TokensModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
-        node.readyWhen(node.provide(ClusterTokens.class, ClusterTokens.start(node.system()))::caughtUp);
+        ClusterTokens tokens = node.provide(ClusterTokens.class, ClusterTokens.start(node.system()));
+        node.provide(AdminTokens.class, tokens);
+        node.readyWhen(tokens::caughtUp);
     }
 
     @Override

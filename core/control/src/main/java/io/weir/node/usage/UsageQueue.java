@@ -71,7 +71,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         writing.numbers[at + 1] = exchange.bytesOut;
         writing.numbers[at + 2] = exchange.startNanos == 0 ? 0 : exchange.latencyNanos();
         writing.numbers[at + 3] = isRejected(exchange, outcome) ? 0 : Math.max(1, exchange.cost);
-        writing.numbers[at + 4] = Math.max(1, exchange.units);
+        writing.numbers[at + 4] = exchange.units < 0 ? 1 : exchange.units;
         if (slot == CHUNK - 1) {
             Chunk free = spare.poll();
             writing.next = free == null ? new Chunk() : free;
@@ -99,7 +99,10 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
             return Outcome.UNROUTED;
         }
         int status = exchange.effectiveStatus();
-        return status == 0 || status >= 500 ? Outcome.FAILED : status >= 400 ? Outcome.DENIED : Outcome.LOCAL;
+        if (status == 0 || status >= 500) {
+            return Outcome.FAILED;
+        }
+        return status >= 400 || exchange.isTurnedAway() ? Outcome.DENIED : Outcome.LOCAL;
     }
 
     private static void writeKey(ExchangeRecord exchange, Outcome outcome, String[] texts, int at) {

@@ -6,6 +6,7 @@ import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.cluster.ClusterView;
+import io.weir.node.configuration.Rollbacks;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
@@ -93,7 +94,9 @@ public final class FakeNode implements ClusterView, ConfigService {
     public volatile StalenessGuard freshness = new StalenessGuard();
 
     private final List<BooleanSupplier> readiness = new ArrayList<>(List.of(tokens::caughtUp));
-    private NodeServices services = NodeServices.NONE.with(ConsumerStore.KeyCheck.class, key -> Optional.empty());
+    private NodeServices services = NodeServices.NONE
+            .with(ConsumerStore.KeyCheck.class, key -> Optional.empty())
+            .with(Rollbacks.class, new Rollbacks());
 
     /** Stands in for the services behind a feature's admin resources. It is found as {@link FakeServices} is. */
     public interface Feature {

@@ -4,9 +4,12 @@ import io.weir.node.support.DamagedException;
 import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -131,7 +134,7 @@ final class RocksFile implements TableFile {
                     options,
                     writable);
         } catch (RocksDBException e) {
-            throw writable ? ofWrite(folder, e) : ofRead(folder, e);
+            throw writable ? ofWrite(folder, e) : ofOpen(folder, e);
         }
     }
 
@@ -143,23 +146,65 @@ final class RocksFile implements TableFile {
             file.db.verifyChecksum();
             return file.position();
         } catch (RocksDBException e) {
-            throw ofRead(folder, e);
+            throw ofOpen(folder, e);
         } finally {
             file.close();
         }
     }
 
-    /** What cannot be read is damaged, unless the process lacks the means. */
+    /** Of a database that is open. It needs no further files, so what it cannot read is damaged. */
     private static IOException ofRead(Path folder, RocksDBException e) {
-        String reason = String.valueOf(e.getMessage());
-        return reason.matches("(?s).*(Too many open files|Permission denied|Cannot allocate memory).*")
-                ? new IOException(folder + " cannot be read: " + reason)
-                : new DamagedException(folder + " is damaged: " + reason);
+        return new DamagedException(folder + " is damaged: " + e.getMessage());
+    }
+
+    /**
+     * A plain I/O error may mean that the process lacks rights, descriptors or memory. Its text follows the locale, so it counts as
+     * damage only if Java cannot read a file either that it has opened.
+     */
+    private static IOException ofOpen(Path folder, RocksDBException e) {
+        Status status = e.getStatus();
+        try {
+            requireAccess(folder);
+            if (status != null
+                    && status.getCode() == Status.Code.IOError
+                    && status.getSubCode() == Status.SubCode.None
+                    && isReadable(folder)) {
+                return new IOException(folder + " cannot be read: " + e.getMessage());
+            }
+        } catch (IOException denied) {
+            return denied;
+        }
+        return ofRead(folder, e);
+    }
+
+    private static void requireAccess(Path folder) throws IOException {
+        try {
+            for (Path file : Folders.list(folder)) {
+                FileChannel.open(file).close();
+            }
+        } catch (NoSuchFileException missing) {
+            // That is damage, which RocksDB reports itself.
+        } catch (IOException e) {
+            throw new IOException(folder + " cannot be read: " + e, e);
+        }
+    }
+
+    private static boolean isReadable(Path folder) throws IOException {
+        for (Path file : Folders.list(folder)) {
+            try (InputStream in = Files.newInputStream(file)) {
+                try {
+                    in.transferTo(OutputStream.nullOutputStream());
+                } catch (IOException e) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private static IOException ofWrite(Path folder, RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption
-                ? ofRead(folder, e)
+                ? ofOpen(folder, e)
                 : new IOException(e.getMessage(), e);
     }
 
@@ -255,6 +300,8 @@ final class RocksFile implements TableFile {
                 }
             }
             writer.finish();
+            // The writer drops the file from the page cache, and requests would read its rows from the disk.
+            Files.copy(file, OutputStream.nullOutputStream());
             db.ingestExternalFile(List.of(file.toString()), ingestion);
         } catch (RocksDBException e) {
             throw ofWrite(folder, e);
@@ -309,6 +356,7 @@ final class RocksFile implements TableFile {
     /** Passes on the rows that can still be read, in no order, and returns the number of gaps between them. */
     static int salvage(Path folder, Consumer<Row> to) throws IOException {
         load();
+        requireAccess(folder); // or the rows of an intact file would count as lost
         RocksFile file = open(folder, Library.LENIENT, false);
         try {
             int gaps = 0;

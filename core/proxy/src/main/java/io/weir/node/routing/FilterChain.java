@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.config.access.SharedCounts;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
@@ -67,6 +68,7 @@ final class FilterChain implements CoreModule.CoreGateway {
     private final CompilerPorts ports;
     private final Map<Class<?>, Object> lasting;
     private final Set<String> opensAll;
+    private final SharedCounts sharedCounts;
     private NodeServices services;
 
     /** @param lasting the state of modules that outlives revisions */
@@ -75,6 +77,7 @@ final class FilterChain implements CoreModule.CoreGateway {
         this.document = document;
         this.ports = ports;
         this.lasting = lasting;
+        sharedCounts = new SharedCounts(document);
         document.policies().forEach(policy -> policies.put(policy.name(), policy));
         opensAll = Set.copyOf(Guards.opens(policies.values()));
         services = ports.services()
@@ -95,6 +98,10 @@ final class FilterChain implements CoreModule.CoreGateway {
         if (Plan.areBilled(document.plans())) {
             factories.require(Plan.Price.class);
         }
+    }
+
+    SharedCounts sharedCounts() {
+        return sharedCounts;
     }
 
     /** Empty if the configuration has no databases. */

@@ -52,12 +52,20 @@ public final class FormerRouteTable implements FormerRoutes {
 
     private static Map<Match, Former> matches(GatewayConfig document, long revision, long nowMillis) {
         Map<Match, Former> all = new LinkedHashMap<>();
-        document.routes().forEach(route -> all.put(route.match(), new Former(route.name(), "", revision, nowMillis)));
+        document.routes()
+                .forEach(route -> all.put(
+                        route.match(),
+                        new Former(route.name(), "", route.match().path(), revision, nowMillis)));
         for (Api api : document.apis()) {
             api.versions()
                     .forEach(version -> all.putIfAbsent(
                             api.matchOf(version),
-                            new Former(api.name() + "/" + version.name(), api.name(), revision, nowMillis)));
+                            new Former(
+                                    api.name() + "/" + version.name(),
+                                    api.name(),
+                                    api.matchOf(version).path(),
+                                    revision,
+                                    nowMillis)));
         }
         return all;
     }

@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.UpstreamPlan;
@@ -37,6 +38,11 @@ record RouteFilters(
     @Override
     public byte[] key() {
         return description.name().getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public String claimSuffix(Policy policy) {
+        return chain.sharedCounts().claimSuffix(description, policy);
     }
 
     @Override

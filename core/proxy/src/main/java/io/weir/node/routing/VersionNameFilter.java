@@ -10,6 +10,8 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ensures that the backend sees only the version that the gateway chose. A request that names two could otherwise pass
@@ -17,6 +19,7 @@ import java.util.List;
  */
 final class VersionNameFilter implements Filter {
     private static final Problem TWICE = Problem.of(400, "unknown-version", "The version is specified more than once");
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
     private static final HeaderName ACCEPT = HeaderName.of("accept");
 
     private final Api.By by;
@@ -51,10 +54,8 @@ final class VersionNameFilter implements Filter {
                         yield first >= 0 && (head.indexOf(field, 0) != first || head.indexOf(alike, first + 1) >= 0);
                     }
                     case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
-                    case MEDIA_TYPE -> {
-                        onlyChosen(exchange);
-                        yield false;
-                    }
+                    case MEDIA_TYPE ->
+                        namesAnother(onlyChosen(exchange)) || namesAnother(head.joined(CONTENT_TYPE, ","));
                     case PATH -> false;
                 };
         if (twice) {
@@ -63,10 +64,28 @@ final class VersionNameFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    private void onlyChosen(FilterContext exchange) {
+    /** Backends compare media types without regard to case. */
+    private boolean namesAnother(@Nullable String types) {
+        if (types == null) {
+            return false;
+        }
+        String lower = types.toLowerCase(Locale.ROOT);
+        for (int i = 0; i < others.size(); i++) {
+            String other = others.get(i).toLowerCase(Locale.ROOT);
+            if (lower.contains(other)
+                    && !other.equalsIgnoreCase(chosen)
+                    && !MediaVersions.renamed(lower, other, "").equals(lower)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Replaces the alternatives in {@code Accept} by the chosen version, and returns what the backend gets. */
+    private @Nullable String onlyChosen(FilterContext exchange) {
         String accepted = exchange.head().joined(ACCEPT, ",");
         if (accepted == null || accepted.indexOf(',') < 0) {
-            return;
+            return accepted;
         }
         String translated = accepted;
         for (String other : others) {
@@ -75,5 +94,6 @@ final class VersionNameFilter implements Filter {
         if (!translated.equals(accepted)) {
             exchange.request().setHeader(ACCEPT, translated);
         }
+        return translated;
     }
 }

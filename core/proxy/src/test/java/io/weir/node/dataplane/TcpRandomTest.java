@@ -185,7 +185,10 @@ final class TcpRandomTest {
                     }
                 }
             }
-            Await.until(() -> "nothing is left, seed " + seed, () -> gateway.connections() == 0 && backend.open() == 0);
+            Await.until(
+                    () -> "the end of " + gateway.connections() + " connections of the gateway and " + backend.open()
+                            + " of the backend, after " + gateway.endedTcp() + ", seed " + seed,
+                    () -> gateway.connections() == 0 && backend.open() == 0);
             assertThat(gateway.endedTcp().stream()
                             .filter(one -> one.end() == TcpCloseReason.CLOSED)
                             .count())

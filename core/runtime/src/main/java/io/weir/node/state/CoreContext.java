@@ -12,6 +12,7 @@ import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -129,8 +130,34 @@ public interface CoreContext extends FilterContext {
         return head().text(head().queryStart(), head().queryEnd());
     }
 
-    /** Logs and counts the request for this consumer, whoever the caller is. */
-    default void countAs(ConsumerPlan consumer) {}
+    /**
+     * Logs and bills the request for this consumer, whoever the caller is. Call before authentication.
+     *
+     * @param place keeps the caller's limits and bans apart from those that its name has elsewhere
+     */
+    default void countAs(ConsumerPlan consumer, String place) {}
+
+    /**
+     * Hands on the bearer token that authentication has accepted, so that nothing else has to look for one in the client's headers. Of
+     * several, the first one counts.
+     *
+     * @param forwarded whether the backend gets it
+     */
+    default void acceptToken(AcceptedToken token, boolean forwarded) {}
+
+    interface AcceptedToken {
+        String readFrom(RequestHead head);
+    }
+
+    /** See {@link #acceptToken}. Null if the caller has none. Allocates. */
+    default @Nullable String acceptedToken() {
+        return null;
+    }
+
+    /** The route that a recent revision has removed, or given other conditions, and that the request would match. Allocates. */
+    default FormerRoutes.@Nullable Former formerRoute() {
+        return null;
+    }
 
     /** As in the access log, such as {@code h2}. */
     default String protocol() {
@@ -188,7 +215,7 @@ public interface CoreContext extends FilterContext {
 
     boolean isSentOnce();
 
-    /** Raises the weight of the request on a bill to this, from 1. */
+    /** Raises the weight of the request on a bill to this. Without a call, it is 1. */
     default void billUnits(long units) {}
 
     /** How many attempts may have reached a backend so far. With 0, none has. */

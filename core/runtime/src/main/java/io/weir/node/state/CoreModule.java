@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.config.access.SharedCounts;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
@@ -142,12 +143,20 @@ public interface CoreModule extends PolicyModule {
         /** The value of the key {@code route}. */
         byte[] key();
 
-        /** Makes one filter for each route if a key is the route, and otherwise one for all, which {@code shared} keeps. */
-        default Filter keyed(
-                Policy policy, List<RequestKey> keys, Map<String, Filter> shared, Function<byte[], Filter> factory) {
-            return keys.stream().anyMatch(key -> key.kind() == RequestKey.Kind.ROUTE)
-                    ? factory.apply(key())
-                    : shared.computeIfAbsent(policy.name(), name -> factory.apply(new byte[0]));
+        /** See {@link SharedCounts#claimSuffix}. */
+        String claimSuffix(Policy policy);
+
+        /** Those for the keys that a policy counts by. */
+        default KeyReader[] keyReaders(Policy policy) {
+            return KeyReader.of(policy.requestKeys(), key(), claimSuffix(policy));
+        }
+
+        /** Makes one filter for each route if a key is the route. Otherwise routes share one, which {@code shared} keeps. */
+        default Filter keyed(Policy policy, Map<String, Filter> shared, Function<KeyReader[], Filter> factory) {
+            return policy.requestKeys().contains(RequestKey.ROUTE)
+                    ? factory.apply(keyReaders(policy))
+                    : shared.computeIfAbsent(
+                            policy.name() + claimSuffix(policy), any -> factory.apply(keyReaders(policy)));
         }
     }
 }

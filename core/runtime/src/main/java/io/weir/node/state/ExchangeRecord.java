@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Geo;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -49,8 +50,8 @@ public class ExchangeRecord implements FilterContext.Log {
     /** The highest cost that a limit has counted; 0 if none has one. */
     public long cost;
 
-    /** The same among the limits that count by consumer and are enforced. It is the weight on a bill. */
-    public long units;
+    /** The same among the limits that set the units on a bill. A backend may report 0, so it is -1 if none has one. */
+    public long units = -1;
 
     /** Of the client: {@code http/1.0}, {@code http/1.1} or {@code h2}. */
     public String protocol = "http/1.1";
@@ -70,6 +71,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** The limit that denied the request. */
     public @Nullable String policy;
 
+    private @Nullable Blame statedBlame;
+    /** Whether the upstream that responded has credentials. */
+    public boolean upstreamCredentials;
     /** What is wrong with a head that could not be read; a fixed text. */
     public @Nullable String headFault;
 
@@ -198,13 +202,15 @@ public class ExchangeRecord implements FilterContext.Log {
         keyOwner = null;
         countedAs = null;
         cost = 0;
-        units = 0;
+        units = -1;
         upstream = null;
         endpoint = null;
         status = 0;
         problemType = null;
         denialReason = null;
         policy = null;
+        statedBlame = null;
+        upstreamCredentials = false;
         headFault = null;
         trace = null;
         traceExported = false;
@@ -268,9 +274,40 @@ public class ExchangeRecord implements FilterContext.Log {
         policy = name;
     }
 
+    @Override
+    public void blame(Blame whose) {
+        statedBlame = whose;
+    }
+
+    /** Whose fault the response is, if it is an error. May allocate. */
+    public Blame blame() {
+        if (statedBlame != null) {
+            return statedBlame;
+        }
+        if (formerRoute != null || effectiveStatus() >= 500) {
+            return Blame.GATEWAY;
+        }
+        if (problemType != null) {
+            return Blame.ofProblem(problemType);
+        }
+        boolean ownCredentials = upstreamCredentials
+                || endpoint != null && route != null && route.request().setsCredential();
+        return switch (ownCredentials ? effectiveStatus() : 0) {
+            case 401, 403, 407 -> Blame.GATEWAY;
+            // All clients use the gateway's one account at the backend.
+            case 402, 429 -> Blame.SHARED;
+            default -> Blame.CLIENT;
+        };
+    }
+
+    /** Whether a policy has turned the request away, whatever the status. A firewall or a login may do so with a redirect. */
+    public boolean isTurnedAway() {
+        return endpoint == null && (policy != null || denialReason != null);
+    }
+
     /** Gives every 401 and 403 a reason. */
     public void completeDenialReason() {
-        int meant = mcpCall == null ? status : effectiveStatus();
+        int meant = effectiveStatus();
         if (denialReason != null || meant != 401 && meant != 403) {
             return;
         }

@@ -23,7 +23,16 @@ public interface FormerRoutes {
      * @param api empty for a route
      * @param revision the one that changed it
      */
-    record Former(String route, String api, long revision, long sinceMillis) {}
+    record Former(String route, String api, String path, long revision, long sinceMillis) {
+        /** Whether a request that matches both would have had this route. Only the plain beginnings of their paths are compared. */
+        public boolean precedes(RoutePlan other) {
+            return !route.equals(other.name()) && plainLength(path) >= plainLength(other.path());
+        }
+
+        private static long plainLength(String pattern) {
+            return pattern.chars().skip(1).takeWhile(c -> c != '*' && c != '{').count();
+        }
+    }
 
     /** The route that a request without one would have had. Allocates. */
     @Nullable

@@ -1,6 +1,8 @@
 package io.weir.node.state;
 
 import io.weir.config.model.RequestKey;
+import io.weir.config.model.Uses;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -12,6 +14,8 @@ import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +34,18 @@ public final class KeyReader {
 
     private final byte[] routeKey;
 
-    private KeyReader(RequestKey key, byte[] routeKey) {
+    private final String claimSuffix;
+    /** Whether one caller alone has each value. */
+    private final boolean personal;
+
+    private KeyReader(RequestKey key, byte[] routeKey, String claimSuffix) {
+        this.claimSuffix = claimSuffix;
+        personal = switch (key.kind()) {
+            case CLAIM -> key.name().equals("sub");
+            case HEADER, QUERY -> Uses.isCredential(key.name());
+            case COOKIE -> true;
+            default -> false;
+        };
         this.key = key;
         this.routeKey = routeKey;
         this.field = HeaderName.of(key.name());
@@ -39,7 +54,36 @@ public final class KeyReader {
 
     /** @param routeKey the value for the {@code route} key; must not be modified */
     public static KeyReader of(RequestKey key, byte[] routeKey) {
-        return new KeyReader(key, routeKey);
+        return new KeyReader(key, routeKey, "");
+    }
+
+    /** @param claimSuffix is added to the values of claims, to keep those of a team's issuer apart from all others */
+    public static KeyReader[] of(List<RequestKey> keys, byte[] routeKey, String claimSuffix) {
+        return keys.stream()
+                .map(key -> new KeyReader(key, routeKey, claimSuffix))
+                .toArray(KeyReader[]::new);
+    }
+
+    /** Who has used up a limit with these keys. The narrowest part decides. */
+    public static Blame blame(KeyReader[] keys, FilterContext exchange) {
+        Blame narrowest = Blame.SHARED;
+        for (KeyReader reader : keys) {
+            Blame own = reader.blame(exchange);
+            narrowest = own.compareTo(narrowest) < 0 ? own : narrowest;
+        }
+        return narrowest;
+    }
+
+    private Blame blame(FilterContext exchange) {
+        if (key.kind() == RequestKey.Kind.CONSUMER) {
+            Identity caller = exchange.identity();
+            return caller == null ? Blame.ADDRESS : caller.isAnonymous() ? Blame.SHARED : Blame.CLIENT;
+        }
+        if (key.kind() == RequestKey.Kind.ADDRESS) {
+            return Blame.ADDRESS;
+        }
+        // Requests without the key share one count.
+        return personal && range(exchange, array(exchange)) != NONE ? Blame.CLIENT : Blame.SHARED;
     }
 
     public static int start(long range) {
@@ -151,8 +195,12 @@ public final class KeyReader {
     /** Empty if the request is unauthenticated or the claim is not a single value. */
     private byte[] claim(FilterContext exchange) {
         Identity identity = exchange.identity();
-        String text = identity == null ? "" : Claims.text(identity.claims(), key.name());
-        return text.getBytes(StandardCharsets.UTF_8);
+        String text = identity == null ? "" : Claims.text(claimsOf(identity), key.name());
+        return (claimSuffix.isEmpty() ? text : text + claimSuffix).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private Map<String, Object> claimsOf(Identity identity) {
+        return key.name().equals("email") ? Claims.verified(identity.claims(), true) : identity.claims();
     }
 
     private long headerRange(RequestHead head) {

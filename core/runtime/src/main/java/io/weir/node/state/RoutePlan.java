@@ -117,6 +117,16 @@ public record RoutePlan(
                             .toArray());
         }
 
+        /** Whether one of them gets a token in exchange for the caller's. */
+        public boolean exchangeTokens() {
+            for (UpstreamPlan upstream : upstreams) {
+                if (upstream.model().exchangesTokens()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         public boolean hasWeight(int index) {
             return cumulative[index] > (index == 0 ? 0 : cumulative[index - 1]);
         }

@@ -1,5 +1,6 @@
 package io.weir.node.auth;
 
+import io.weir.config.access.Access;
 import io.weir.config.access.Bypasses;
 import io.weir.config.change.RestoredAccess;
 import io.weir.config.expression.Variables;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The policies {@code authenticate} and {@code authorize}, and what they require of other routes. */
 public final class AuthModule implements NodeModule {
@@ -53,7 +55,8 @@ public final class AuthModule implements NodeModule {
 
     @Override
     public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
-        return Bypasses.warnings(config, routes);
+        return Stream.concat(Bypasses.warnings(config, routes).stream(), Access.warnings(config).stream())
+                .toList();
     }
 
     private static Stage stageOf(Policy.Authorize policy) {

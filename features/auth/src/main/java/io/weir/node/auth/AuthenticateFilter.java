@@ -241,10 +241,11 @@ public final class AuthenticateFilter implements Filter {
         return forwards && authenticators[credential].isRepeated(head);
     }
 
-    /** Whether the whole consumer is revoked, regardless of the credential. */
-    boolean isRevoked(Identity identity) {
-        return revocations.isRevoked(
-                Revocations.Kind.CONSUMER, identity.consumer().name());
+    /** Why the whole consumer is not served, regardless of the credential; null if it is. */
+    @Nullable
+    DenialReason lockOut(Identity identity) {
+        return revocations.lockOut(
+                identity.consumer().name(), identity.consumer().disabled());
     }
 
     FailedLoginLimiter guesses() {
@@ -265,6 +266,9 @@ public final class AuthenticateFilter implements Filter {
         needed.identities(standings, credential -> {
             if (results[credential] instanceof Result.ValidCredential known) {
                 found.add(known.identity());
+                if (authenticators[credential] instanceof TokenAuthenticator token) {
+                    CoreContext.of(exchange).acceptToken(token, forwards);
+                }
             }
         });
         if (found.size() > 1 && hasHiddenCustomer(found)) {
@@ -327,8 +331,9 @@ public final class AuthenticateFilter implements Filter {
 
     /** Continues as if the caller had sent valid credentials. */
     private Outcome assume(FilterContext exchange, Identity identity) {
-        if (isRevoked(identity) || identity.consumer().disabled()) {
-            exchange.log().denialReason(isRevoked(identity) ? DenialReason.REVOKED : DenialReason.DISABLED);
+        DenialReason lockOut = lockOut(identity);
+        if (lockOut != null) {
+            exchange.log().denialReason(lockOut);
             return exchange.deny(UNAUTHENTICATED);
         }
         for (Authenticator authenticator : authenticators) {

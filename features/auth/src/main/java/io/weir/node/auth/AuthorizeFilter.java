@@ -197,7 +197,9 @@ public final class AuthorizeFilter implements Filter {
 
         @Override
         public @Nullable Object claim(String name) {
-            return identity == null ? null : identity.claims().get(name);
+            return identity == null
+                    ? null
+                    : Claims.verified(identity.claims(), true).get(name);
         }
 
         @Override
@@ -266,7 +268,7 @@ public final class AuthorizeFilter implements Filter {
                 case Variables.METADATA ->
                     Claims.forExpression(identity.consumer().metadata());
                 case Variables.SCOPES -> List.copyOf(identity.scopes());
-                case Variables.CLAIMS -> Claims.forExpression(identity.claims());
+                case Variables.CLAIMS -> Claims.forExpression(Claims.verified(identity.claims(), true));
                 case Variables.CREDENTIAL -> identity.method();
                 default -> null;
             };

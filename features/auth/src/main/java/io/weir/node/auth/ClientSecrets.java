@@ -86,11 +86,9 @@ public final class ClientSecrets {
         if (!ids.contains(name)) {
             return reject(exchange, DenialReason.WRONG_CREDENTIAL, then);
         }
-        if (revocations.isRevoked(Revocations.Kind.CONSUMER, name)) {
-            return reject(exchange, DenialReason.REVOKED, then);
-        }
-        if (identity.consumer().disabled()) {
-            return reject(exchange, DenialReason.DISABLED, then);
+        DenialReason lockOut = revocations.lockOut(name, identity.consumer().disabled());
+        if (lockOut != null) {
+            return reject(exchange, lockOut, then);
         }
         exchange.identify(identity);
         return then.onValid(identity, secret);

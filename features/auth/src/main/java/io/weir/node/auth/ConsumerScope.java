@@ -1,25 +1,24 @@
 package io.weir.node.auth;
 
+import io.weir.config.model.CallerNames;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Confines the callers that a policy identifies to {@code consumer-groups}. Its credentials may name any consumer and any group. */
 final class ConsumerScope {
     private final Set<String> groups;
-    private final String keyPrefix;
+    private final String place;
     private final ConsumerIndex consumers;
 
     ConsumerScope(List<String> groups, ConsumerIndex consumers) {
         this.groups = Set.copyOf(groups);
         this.consumers = consumers;
-        keyPrefix = String.join(",", new TreeSet<>(groups)) + "\0";
+        place = CallerNames.placeOf(groups);
     }
 
     /** Null if it has the name of a consumer that is in none of the groups. */
@@ -39,13 +38,9 @@ final class ConsumerScope {
         // A caller that is no consumer does not share the limits of one with its name elsewhere.
         ConsumerPlan plan = known != null
                 ? claimed.withGroups(kept)
-                : new ConsumerPlan(
-                        claimed.name(),
-                        kept,
-                        claimed.knownGroups(),
-                        "",
-                        false,
-                        (keyPrefix + claimed.name()).getBytes(StandardCharsets.UTF_8));
+                : ConsumerPlan.undeclared(claimed.name(), kept)
+                        .knownIn(claimed.knownGroups())
+                        .in(place);
         return new Identity(
                 plan,
                 identity.method(),

@@ -107,11 +107,9 @@ final class CredentialCheck implements Authenticator.AuthCallback {
         if (!(examined instanceof Authenticator.Result.ValidCredential known)) {
             return null;
         }
-        if (filter.isRevoked(known.identity())) {
-            return DenialReason.REVOKED;
-        }
-        if (known.identity().consumer().disabled()) {
-            return DenialReason.DISABLED;
+        DenialReason lockOut = filter.lockOut(known.identity());
+        if (lockOut != null) {
+            return lockOut;
         }
         return filter.isAmbiguous(next, exchange.head()) ? DenialReason.REPEATED_CREDENTIAL : null;
     }

@@ -8,9 +8,11 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.ClientAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -40,6 +42,7 @@ final class FailedLoginLimiter {
     private static final Problem TOO_MANY =
             Problem.of(429, "too-many-failures", "Too many failed authentication attempts");
     private static final String[] COUNTED = {"address", "name", "name and address"};
+    private static final int BY_NAME = 1;
     private static final int WIDER = 10;
     private static final long MIN_NANOS = 1_000_000_000L;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -103,11 +106,17 @@ final class FailedLoginLimiter {
         if (untilNanos.isEmpty()) {
             return false;
         }
+        List<FailureKey> keys = counted.prints.keys(exchange.head().clientAddress(), name);
         long longest = 0;
-        for (FailureKey key : counted.prints.keys(exchange.head().clientAddress(), name)) {
-            longest = Math.max(longest, pause(key));
+        boolean byAddress = false;
+        for (int i = 0; i < keys.size(); i++) {
+            long pause = pause(keys.get(i));
+            longest = Math.max(longest, pause);
+            byAddress |= pause > 0 && i != BY_NAME;
         }
         if (longest > 0) {
+            // Anybody can get a name blocked.
+            exchange.log().blame(byAddress ? Blame.ADDRESS : Blame.SHARED);
             reject(exchange, longest);
         }
         return longest > 0;
@@ -248,8 +257,6 @@ final class FailedLoginLimiter {
      * per-process key and does not reveal the credential. Thread-safe.
      */
     private static final class FailureKeys {
-        private static final int IPV6_BYTES = 16;
-        private static final int IPV6_NETWORK_BYTES = 8;
         private static final int NAME_BYTES = 16;
         private static final byte[] KINDS = {'a', 'n', 'b'};
 
@@ -261,20 +268,16 @@ final class FailedLoginLimiter {
             macKey = new SecretKeySpec(drawn, "HmacSHA256");
         }
 
-        /** Keys for the address (IPv6: its network, which one customer controls) and, if given, the name and the pair. */
+        /** Keys for the address and, if given, the name and the pair. */
         List<FailureKey> keys(byte[] address, String name) {
-            byte[] network = network(address);
+            byte[] network = ClientAddress.bytes(address);
             FailureKey byAddress = key(0, network, new byte[0]);
             if (name.isEmpty()) {
                 return List.of(byAddress);
             }
             byte[] text = name.getBytes(StandardCharsets.UTF_8);
             byte[] hashed = Arrays.copyOf(Sha256.scratch(text, 0, text.length), NAME_BYTES);
-            return List.of(byAddress, key(1, new byte[0], hashed), key(2, network, hashed));
-        }
-
-        private static byte[] network(byte[] address) {
-            return address.length == IPV6_BYTES ? Arrays.copyOf(address, IPV6_NETWORK_BYTES) : address;
+            return List.of(byAddress, key(BY_NAME, new byte[0], hashed), key(2, network, hashed));
         }
 
         private static FailureKey key(int kind, byte[] network, byte[] name) {
@@ -288,7 +291,7 @@ final class FailedLoginLimiter {
         /** The fingerprint of {@code buffer[guess.start, guess.end)} sent from {@code address}. */
         FailureKey of(byte[] address, FailedLogin guess, byte[] buffer) {
             Mac mac = Sha256.hmac(macKey);
-            byte[] network = network(address);
+            byte[] network = ClientAddress.bytes(address);
             mac.update((byte) network.length);
             mac.update(network);
             mac.update((byte) (guess.name().isEmpty() ? 0 : 1));

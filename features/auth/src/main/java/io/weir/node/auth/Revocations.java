@@ -1,9 +1,13 @@
 package io.weir.node.auth;
 
+import io.weir.node.log.Rows;
 import io.weir.node.state.StalenessGuard;
+import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cluster-wide revocations. Thread-safe, never blocks; lookups do not allocate. Nothing becomes revoked while {@link
@@ -38,6 +42,25 @@ public interface Revocations {
     }
 
     boolean isRevoked(Kind kind, String value);
+
+    /** Why a consumer is not served at all; null if it is. Credentials, portals and bills all go by this. */
+    default @Nullable DenialReason lockOut(String consumer, boolean disabled) {
+        return isRevoked(Kind.CONSUMER, consumer) ? DenialReason.REVOKED : disabled ? DenialReason.DISABLED : null;
+    }
+
+    /** The end of a consumer's revocation. */
+    interface Ending {
+        /**
+         * The rows that are written in one command with it. It must not block.
+         *
+         * @param sinceMillis its {@link #revokedAtMillis}
+         * @param renewed whether another revocation takes its place
+         */
+        List<Rows> rows(String consumer, long sinceMillis, boolean renewed);
+    }
+
+    /** Sets the one listener, which runs on the node that lifts, renews or deletes a revocation. */
+    default void onEnding(Ending listener) {}
 
     /** The latest revocation time in Unix milliseconds; {@link Long#MIN_VALUE} if not revoked. */
     default long revokedAtMillis(Kind kind, String value) {

@@ -5,6 +5,7 @@ import io.weir.node.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.auth.token.OwnIssuer;
 import io.weir.node.auth.token.TokenValidator;
 import io.weir.node.auth.token.VerifiedToken;
+import io.weir.node.state.CoreContext;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -21,7 +22,7 @@ import java.util.Set;
  * Authenticates bearer tokens (RFC 6750). A cached token costs one hash and two lookups, without allocation; a new one
  * is validated first.
  */
-public final class TokenAuthenticator implements Authenticator {
+public final class TokenAuthenticator implements Authenticator, CoreContext.AcceptedToken {
     private static final String JWT = "jwt";
     private static final String INTROSPECTION = "introspection";
     private static final Object NOTHING = new Object();
@@ -114,6 +115,12 @@ public final class TokenAuthenticator implements Authenticator {
     @Override
     public boolean isRepeated(RequestHead head) {
         return location.isRepeated(head);
+    }
+
+    @Override
+    public String readFrom(RequestHead head) {
+        long range = location.find(head);
+        return head.text((int) (range >>> 32), (int) range);
     }
 
     /** Whether the identity comes from a bearer token. */

@@ -60,7 +60,7 @@ final class TokenIdentities {
     /** Null if the subject is missing or not admitted, or the token is revoked. */
     @Nullable
     Identity of(Map<String, Object> claims) {
-        String subject = Unicode.normalize(Claims.text(claims, mapping.consumer()));
+        String subject = subject(claims);
         if (subject.isEmpty() || subject.length() > MAX_NAME_LENGTH || isRevoked(claims)) {
             return null;
         }
@@ -69,6 +69,10 @@ final class TokenIdentities {
             return null;
         }
         return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared);
+    }
+
+    private String subject(Map<String, Object> claims) {
+        return Unicode.normalize(Claims.text(Claims.verified(claims, true), mapping.consumer()));
     }
 
     /** Whether the subject merely shares a consumer's name. Rules, limits and backends would confuse the two. */
@@ -83,7 +87,7 @@ final class TokenIdentities {
         if (isRevoked(claims)) {
             return DenialReason.REVOKED;
         }
-        String subject = Unicode.normalize(Claims.text(claims, mapping.consumer()));
+        String subject = subject(claims);
         return subject.isEmpty() || subject.length() > MAX_NAME_LENGTH
                 ? DenialReason.TOKEN_WITHOUT_CONSUMER
                 : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
@@ -102,7 +106,7 @@ final class TokenIdentities {
 
     private Identity identity(Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared) {
         Set<String> groups = new LinkedHashSet<>(declared == null ? Set.of() : declared.groups());
-        mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(claims, claim)));
+        mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(Claims.verified(claims, true), claim)));
         Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));
         ConsumerPlan consumerPlan =
                 declared == null ? ConsumerPlan.undeclared(subject, groups) : declared.withGroups(groups);

@@ -40,10 +40,11 @@ final class AwsIdentity {
     private static final long MAX_WAIT_SECONDS = 10;
 
     private final String source;
-    private final Supplier<AwsCredentialsIdentity> provider;
+    private final Supplier<Supplier<AwsCredentialsIdentity>> providers;
     private final Executor workers;
     private final NodeClock clock;
     private final AtomicReference<@Nullable CompletableFuture<?>> renewal = new AtomicReference<>();
+    private volatile Supplier<AwsCredentialsIdentity> provider;
     private volatile State state;
 
     private record State(@Nullable AwsCredentialsIdentity key, Instant due, Optional<Failure> failure) {}
@@ -58,7 +59,7 @@ final class AwsIdentity {
                     role,
                     any -> new AwsIdentity(
                             "the role of the " + EnumNames.of(role),
-                            provider(role)::resolveCredentials,
+                            () -> provider(role)::resolveCredentials,
                             workers,
                             clock));
         }
@@ -68,15 +69,20 @@ final class AwsIdentity {
                 return InstanceProfileCredentialsProvider.builder().build();
             }
             return SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue().isPresent()
-                    ? WebIdentityTokenFileCredentialsProvider.create()
+                    ? WebIdentityTokenFileCredentialsProvider.builder().build()
                     : ContainerCredentialsProvider.builder().build();
         }
     }
 
-    /** @param source for messages */
-    AwsIdentity(String source, Supplier<AwsCredentialsIdentity> provider, Executor workers, NodeClock clock) {
+    /**
+     * @param source for messages
+     * @param providers each call makes one that has no key yet
+     */
+    AwsIdentity(
+            String source, Supplier<Supplier<AwsCredentialsIdentity>> providers, Executor workers, NodeClock clock) {
         this.source = source;
-        this.provider = provider;
+        this.providers = providers;
+        provider = providers.get();
         this.workers = workers;
         this.clock = clock;
         state = new State(null, Instant.MIN, Optional.empty());
@@ -90,7 +96,7 @@ final class AwsIdentity {
                 ? AwsCredentialsIdentity.create(id, secret)
                 : AwsSessionCredentialsIdentity.create(
                         id, secret, CredentialsCompiler.line(key.sessionToken().get(), secrets));
-        AwsIdentity identity = new AwsIdentity(key.id().toString(), () -> fixed, Runnable::run, clock);
+        AwsIdentity identity = new AwsIdentity(key.id().toString(), () -> () -> fixed, Runnable::run, clock);
         identity.state = new State(fixed, Instant.MAX, Optional.empty());
         return identity;
     }
@@ -103,12 +109,11 @@ final class AwsIdentity {
     @Nullable
     AwsCredentialsIdentity key() {
         AwsCredentialsIdentity key = state.key;
-        return key != null
-                        && clock.instant()
-                                .plus(MARGIN)
-                                .isBefore(key.expirationTime().orElse(Instant.MAX))
-                ? key
-                : null;
+        return key != null && isValid(key) ? key : null;
+    }
+
+    private boolean isValid(AwsCredentialsIdentity key) {
+        return clock.instant().plus(MARGIN).isBefore(key.expirationTime().orElse(Instant.MAX));
     }
 
     /** Starts a renewal if one is due, and returns what a request without a key should wait for. */
@@ -135,7 +140,16 @@ final class AwsIdentity {
 
     private void renew() {
         try {
-            state = new State(provider.get(), clock.instant().plus(ASK_EVERY), Optional.empty());
+            AwsCredentialsIdentity key = provider.get();
+            if (!isValid(key)) {
+                // After a failed renewal, the SDK returns the old key and does not ask again for a minute or more.
+                provider = providers.get();
+                key = provider.get();
+            }
+            if (!isValid(key)) {
+                throw new IllegalStateException("the key has expired, and the provider has no new one");
+            }
+            state = new State(key, clock.instant().plus(ASK_EVERY), Optional.empty());
         } catch (RuntimeException e) {
             String cause = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
             String text = "no AWS credentials for " + source + ": " + cause.substring(0, Math.min(300, cause.length()));

@@ -2,14 +2,11 @@ package io.weir.node.credentials;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.weir.node.auth.TokenAuthenticator;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.support.Failures;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.Identity;
 import io.weir.protocol.hash.Sha256;
-import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,7 +29,6 @@ final class ExchangedTokens implements UpstreamCredentials {
             .withDetail("The upstream needs a bearer token that a jwt or introspection policy has accepted.");
     private static final Problem DENIED = Problem.of(403, "token-exchange-denied", "The token was not exchanged")
             .withDetail("The identity provider does not accept this token for the upstream.");
-    private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     private static final String BEARER = "Bearer ";
     private static final int MAX_TOKENS = 10_000;
 
@@ -67,16 +63,10 @@ final class ExchangedTokens implements UpstreamCredentials {
         if (held != null && held.source.equals(this)) {
             return held.token;
         }
-        Identity identity = exchange.identity();
-        String sent = exchange.head().header(AUTHORIZATION);
-        if (identity == null
-                || !TokenAuthenticator.isTokenIdentity(identity)
-                || sent == null
-                || sent.length() <= BEARER.length()
-                || !sent.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+        String subject = exchange.acceptedToken();
+        if (subject == null) {
             return this;
         }
-        String subject = sent.substring(BEARER.length()).strip();
         String id = Sha256.hex(subject);
         OfCaller known = tokens.getIfPresent(id);
         OfCaller token = known != null && !known.isOver()

@@ -6,7 +6,10 @@ import io.weir.node.state.UpstreamCredentials;
 import io.weir.node.testkit.TestClock;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -18,23 +21,47 @@ class AwsIdentityTest {
     private Instant now = Instant.EPOCH;
     private int calls;
     private boolean fails;
+    private boolean stuck;
 
-    private final AwsIdentity identity = new AwsIdentity(
-            "the role",
-            () -> {
-                calls++;
-                if (fails) {
-                    throw new IllegalStateException("no reply");
-                }
-                return AwsSessionCredentials.builder()
-                        .accessKeyId("key-" + calls)
-                        .secretAccessKey("secret")
-                        .sessionToken("token")
-                        .expirationTime(now.plusSeconds(120))
-                        .build();
-            },
-            work::add,
-            new TestClock(() -> now));
+    private final AwsIdentity identity =
+            new AwsIdentity("the role", this::newProvider, work::add, new TestClock(() -> now));
+
+    /** While it is {@code stuck}, a provider returns the last key that it had, as the SDK does after a failed renewal. */
+    private Supplier<AwsCredentialsIdentity> newProvider() {
+        AtomicReference<AwsCredentialsIdentity> last = new AtomicReference<>();
+        return () -> {
+            if (stuck && last.get() != null) {
+                return Objects.requireNonNull(last.get());
+            }
+            calls++;
+            if (fails) {
+                throw new IllegalStateException("no reply");
+            }
+            AwsCredentialsIdentity key = AwsSessionCredentials.builder()
+                    .accessKeyId("key-" + calls)
+                    .secretAccessKey("secret")
+                    .sessionToken("token")
+                    .expirationTime(now.plusSeconds(120))
+                    .build();
+            last.set(key);
+            return key;
+        };
+    }
+
+    @Test
+    void aProviderThatKeepsAnExpiredKeyIsReplaced() {
+        requestAfter(0);
+        stuck = true;
+        fails = true;
+        assertThat(requestAfter(200)).isEqualTo("none waited");
+        assertThat(identity.failure())
+                .get()
+                .extracting(UpstreamCredentials.Failure::critical)
+                .isEqualTo(true);
+
+        fails = false;
+        assertThat(requestAfter(2)).isEqualTo("key-3 waited");
+    }
 
     /** The id of the key that a request gets after these seconds, and whether it has waited. */
     private String requestAfter(int seconds) {

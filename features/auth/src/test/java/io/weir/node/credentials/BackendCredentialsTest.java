@@ -9,9 +9,12 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
+import io.weir.config.access.Access;
 import io.weir.config.change.SecretRecipients;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
+import io.weir.config.parse.Warnings;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.dataplane.SecretHeadersTest;
@@ -235,6 +238,60 @@ final class BackendCredentialsTest {
             reply = "";
             assertThat(client.get("/", tokenOf("dan")).status()).isEqualTo(503);
             assertThat(backend.requests()).hasSize(4);
+        }
+    }
+
+    private static String exchanging(TestBackend backend, String requirement) {
+        return """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:0" }]
+            upstreams: [{ name: backend, endpoints: ["%s"], %s }]
+            consumers: [{ name: app, api-keys: [{ sha256: "%s" }] }]
+            policies: [{ name: login, authenticate: { %s } }]
+            routes: [{ name: all, policies: [login], to: backend }]
+            """
+                .formatted(
+                        backend.address(),
+                        OAUTH2.replace("scopes:", "subject-token: caller, scopes:"),
+                        DigestUtils.sha256Hex("key"),
+                        requirement
+                                .replace("JWT", "jwt: { issuer: idp, secret: 'env:K'")
+                                .replace("KEY", "api-key: { header: Key }"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "any-of: [{ JWT, from: { cookie: t } } }, { JWT } }] | ann",
+                "any-of: [{ all-of: [{ JWT } }, { api-key: { header: None } }] }, { JWT, from: { cookie: t } } }] | ann",
+                "all-of: [{ KEY }, { JWT } }] | bob",
+                "all-of: [{ JWT } }, { KEY }] | bob"
+            })
+    void exchangesOnlyTheTokenThatWasAccepted(String requirement, String subject) throws JOSEException {
+        secret = "s3cret-".repeat(5);
+        String ann = tokenOf("ann").strip().split(" ")[2];
+        String bob = tokenOf("bob");
+        try (TestBackend backend = TestBackend.saying("");
+                TestGateway gateway = gateway(exchanging(backend, requirement));
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/", bob + "Key: key\r\nCookie: t=" + ann + "\r\n")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(parameters(0))
+                    .contains("subject_token="
+                            + (subject.equals("ann") ? ann : bob.strip().split(" ")[2]));
+        }
+    }
+
+    @Test
+    void aRouteWithoutTokensToExchangeIsOpenToNobody() {
+        try (TestBackend backend = TestBackend.saying("")) {
+            GatewayConfig config = ConfigReader.read(exchanging(backend, "any-of: [{ KEY }]"), "test.yaml")
+                    .orThrow();
+            Access access = new Access(config, false);
+            assertThat(access.grants(access.routes().get(0))).isEmpty();
+            assertThat(Warnings.of(config)).anyMatch(line -> line.contains("every request gets 403"));
         }
     }
 

@@ -1,34 +1,41 @@
 package io.weir.node.bans;
 
+import io.weir.config.model.CallerNames;
 import io.weir.node.bans.decide.Ban;
 import io.weir.node.bans.decide.BanKey;
 import io.weir.node.bans.decide.Prefix;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.RuleMatches;
 import io.weir.node.state.decide.AddressSet;
+import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.Problem;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects the clients that one policy has banned, and reports the strikes of the others. No request waits for it. */
 final class BanFilter implements Filter, CoreContext.RecordObserver {
     private static final Problem BANNED = Problem.of(403, "banned", "Temporarily banned");
+    /** It takes the place of a 401 while an address is blocked for its wrong credentials. */
+    private static final String TOO_MANY_FAILURES = "too-many-failures";
 
     private final BanPolicy policy;
     private final Bans bans;
     private final Map<String, AddressSet> proxies;
     private final AddressSet allowed;
-    private final Set<String> allowedConsumers;
     private final Set<String> words;
     private final BitSet statuses = new BitSet();
     private final boolean countsAttacks;
@@ -39,7 +46,6 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
         this.bans = bans;
         this.proxies = proxies;
         allowed = AddressSet.parse(policy.allow());
-        allowedConsumers = Set.copyOf(policy.allowConsumers());
         words = Set.copyOf(policy.on());
         countsAttacks = words.contains(BanPolicy.WAF);
         statuses.set(400, 500, words.contains(BanPolicy.CLIENT_ERRORS));
@@ -82,13 +88,18 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
         if (caller == null) {
             return null;
         }
-        Ban ban = bans.table()
-                .ofConsumer(
-                        policy.name(),
-                        policy.terms().shadow(),
-                        caller.consumer().key(),
-                        issuer(caller));
-        return ban != null && ban.holdsAt(bans.now()) && !isExempt(caller, exchange) ? ban : null;
+        String key = caller.consumer().key();
+        Ban ban = holding(key, issuer(caller));
+        if (ban == null && !caller.consumer().declared() && CallerNames.hasPlace(key)) {
+            // An admin's ban of a subject holds in all places.
+            ban = holding(caller.consumer().name(), "");
+        }
+        return ban != null && !isExempt(caller, exchange) ? ban : null;
+    }
+
+    private @Nullable Ban holding(String consumer, String issuer) {
+        Ban ban = bans.table().ofConsumer(policy.name(), policy.terms().shadow(), consumer, issuer);
+        return ban != null && ban.holdsAt(bans.now()) ? ban : null;
     }
 
     private @Nullable Ban banOf(String listener, byte[] address) {
@@ -103,9 +114,8 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
 
     /** All anonymous callers share one consumer, so one of them could get the others banned. */
     private boolean isExempt(Identity caller, FilterContext exchange) {
-        return caller.method().equals("anonymous")
-                || caller.consumer().declared()
-                        && allowedConsumers.contains(caller.consumer().name())
+        return caller.isAnonymous()
+                || policy.allows(caller.consumer().key())
                 || allowed.contains(exchange.head().clientAddress());
     }
 
@@ -123,8 +133,17 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
             bans.strike(
                     key,
                     policy.terms(),
-                    record.route == null ? Objects.requireNonNull(cause) : cause + " on " + record.route.name());
+                    record.route == null ? Objects.requireNonNull(cause) : cause + " on " + record.route.name(),
+                    routes(exchange, record));
         }
+    }
+
+    /** Its route, and the one that it had before a recent change. */
+    private static List<String> routes(CoreContext exchange, ExchangeRecord record) {
+        return record.route == null
+                ? List.of()
+                : Stream.concat(Stream.of(record.route.name()), lostRoute(exchange, record).stream())
+                        .toList();
     }
 
     /** Null if the response does not count. */
@@ -135,8 +154,26 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
         }
         int status = record.effectiveStatus();
         String reason = record.denialReason == null ? record.problemType : record.denialReason.word();
-        boolean counts = statuses.get(status) || reason != null && words.contains(reason);
-        return !counts ? null : reason == null ? Integer.toString(status) : status + " " + reason;
+        boolean selected = selects(status, reason)
+                || TOO_MANY_FAILURES.equals(reason) && selects(401, DenialReason.WRONG_CREDENTIAL.word());
+        if (!selected
+                || !policy.counts(record.blame())
+                || status == 404 && lostRoute(exchange, record).isPresent()) {
+            return null;
+        }
+        return reason == null ? Integer.toString(status) : status + " " + reason;
+    }
+
+    /** The route that the request had before a recent change, if another one gets it now. */
+    private static Optional<String> lostRoute(CoreContext exchange, ExchangeRecord record) {
+        FormerRoutes.Former former = exchange.formerRoute();
+        return former != null && record.route != null && former.precedes(record.route)
+                ? Optional.of(former.route())
+                : Optional.empty();
+    }
+
+    private boolean selects(int status, @Nullable String reason) {
+        return statuses.get(status) || reason != null && words.contains(reason);
     }
 
     /** Null if the client is not counted. */

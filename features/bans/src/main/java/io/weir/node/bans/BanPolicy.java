@@ -1,9 +1,11 @@
 package io.weir.node.bans;
 
+import io.weir.config.model.CallerNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.node.bans.decide.Ban;
 import io.weir.node.bans.decide.BanTerms;
+import io.weir.policy.api.Blame;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -34,6 +36,21 @@ public record BanPolicy(
     @Override
     public boolean fitsListeners() {
         return !byConsumer;
+    }
+
+    @Override
+    public boolean countsForOthers() {
+        return !on.isEmpty();
+    }
+
+    /** Whether it counts a response with this blame. An address may have several callers. */
+    boolean counts(Blame blame) {
+        return blame == Blame.CLIENT || blame == Blame.ADDRESS && !byConsumer;
+    }
+
+    /** Whether {@code allow-consumers} has the caller with this key. A team's issuer cannot get its callers exempted by their names. */
+    boolean allows(String key) {
+        return !allowConsumers.isEmpty() && allowConsumers.contains(CallerNames.shown(key));
     }
 
     /** Whether the ban is of this policy as it is now: its key and its mode may have changed since. */

@@ -1,6 +1,7 @@
 package io.weir.node.bans;
 
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.Syntax;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
 /** Reads the policy {@code ban}. */
 final class BanReader {
     static final ValueType<Duration> DURATION = ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(365));
+    private static final Set<String> OF_CREDENTIALS =
+            Set.of("401", "403", BanPolicy.CLIENT_ERRORS, DenialReason.BACKEND.word());
     private static final Duration WEEK = Duration.ofDays(7);
 
     private static final Set<String> WORDS = Stream.concat(
@@ -110,7 +113,16 @@ final class BanReader {
                 warnings.add(start + "no-route counts only on a listener");
             }
             if (policy.on().stream().anyMatch(cause -> cause.startsWith("5"))) {
-                warnings.add(start + "it counts server errors, so a failing backend gets ordinary clients banned");
+                warnings.add(start + "server errors never count, because they are not the fault of a client");
+            }
+            if (policy.on().stream().anyMatch(OF_CREDENTIALS::contains)) {
+                routes.stream()
+                        .filter(route -> route.policyNames().contains(policy.name())
+                                && !route.has(Policy.Authenticate.class)
+                                && route.sendsCredentials(config.upstreams()))
+                        .findFirst()
+                        .ifPresent(route -> warnings.add(start + "a 401 or 403 from the backend of " + route.label()
+                                + " does not count, because it may be about the credentials that the gateway sends"));
             }
             config.listeners().stream()
                     .filter(listener -> !policy.byConsumer()

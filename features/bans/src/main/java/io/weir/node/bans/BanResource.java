@@ -1,7 +1,10 @@
 package io.weir.node.bans;
 
+import io.weir.config.model.CallerNames;
+import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
+import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;
@@ -104,10 +107,16 @@ final class BanResource implements AdminExtension {
                                         || address.get().covers(one))
                                 .isPresent())
                 .filter(ban -> consumer.isEmpty()
-                        || ban.key().consumer() && ban.key().value().equals(consumer.get()))
+                        || ban.key().consumer() && isOf(ban.key().value(), consumer.get()))
                 .sorted(Comparator.comparingLong(Ban::since).reversed().thenComparing(ban -> ban.key()
                         .id()))
                 .toList();
+    }
+
+    /** The name of a subject stands for it in all places. */
+    private static boolean isOf(String banned, String key) {
+        return banned.equals(key)
+                || CallerNames.hasPlace(banned) && CallerNames.bareName(banned).equals(key);
     }
 
     private CompletionStage<HttpResponse> add(AdminRequest call, JsonBody body) {
@@ -144,7 +153,8 @@ final class BanResource implements AdminExtension {
                         last == null || last.shadow() ? 1 : last.times(),
                         reason,
                         call.caller().name(),
-                        false));
+                        false,
+                        List.of()));
             }
         }
         if (added.isEmpty()) {
@@ -157,16 +167,29 @@ final class BanResource implements AdminExtension {
                 .filter(listener -> AddressSet.parse(listener.trusted()).contains(one))
                 .forEach(listener -> warnings.add("The ban does not hold on the listener " + listener.name()
                         + ", which trusts this address as a proxy.")));
-        consumer.filter(name -> !stored.has(name)
+        consumer.filter(name -> !CallerNames.hasPlace(value)
+                        && !stored.has(name)
                         && document().consumers().stream()
                                 .noneMatch(one -> one.name().equals(name)))
                 .ifPresent(name ->
                         warnings.add("No consumer is named " + name + ". The ban holds for tokens with this subject."));
+        consumer.filter(this::standsForAnonymous)
+                .ifPresent(name -> warnings.add(
+                        "The ban does not hold for requests without a credential, which count as " + name + "."));
         call.attempt()
                 .changed(Stream.concat(added.stream().map(ban -> describe(ban, keys)), Stream.of(reason))
                         .toList());
         return write(
                 added.stream().collect(Collectors.toMap(ban -> ban.key().id(), RecordTexts::encode)), added, warnings);
+    }
+
+    private boolean standsForAnonymous(String consumer) {
+        return document().policies().stream()
+                .flatMap(policy -> policy instanceof Policy.Authenticate authenticate
+                        ? authenticate.requirement().credentials().stream()
+                        : Stream.empty())
+                .anyMatch(credential -> credential instanceof Credential.Anonymous anonymous
+                        && anonymous.consumer().equals(Optional.of(consumer)));
     }
 
     /** The policies in which a new ban would have an effect. */
@@ -189,7 +212,7 @@ final class BanResource implements AdminExtension {
     /** Why the policy would never reject this client. Of a network, it only leaves out the exempt addresses. */
     private Optional<String> exemption(BanPolicy policy, String client) {
         byte[] address = policy.byConsumer() ? null : IpAddress.parse(client);
-        if (policy.allowConsumers().contains(client)
+        if (policy.byConsumer() && policy.allows(keys.of(client))
                 || address != null && AddressSet.parse(policy.allow()).contains(address)) {
             return Optional.of("The policy " + policy.name() + " allows " + client + ".");
         }
@@ -316,7 +339,7 @@ final class BanResource implements AdminExtension {
                 .toList();
     }
 
-    private static String client(Ban ban, ConsumerKeys keys) {
+    static String client(Ban ban, ConsumerKeys keys) {
         return ban.key().consumer() ? keys.label(ban.key().value()) : ban.key().value();
     }
 

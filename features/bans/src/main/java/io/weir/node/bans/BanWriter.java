@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -131,7 +132,8 @@ final class BanWriter {
         String id = strikes.key().id();
         String before = storedText.apply(id);
         Ban last = table.get(id);
-        if (!terms.counts(time, last) || !counts.add(id, terms, strikes.count(), time, clock.millis())) {
+        if (!terms.counts(time, last)
+                || !counts.add(id, terms, strikes.count(), strikes.routes(), time, clock.millis())) {
             return;
         }
         Writes writes = writesByPolicy.computeIfAbsent(strikes.key().policy(), policy -> new Writes());
@@ -146,8 +148,9 @@ final class BanWriter {
                 ? strikes.cause()
                 : terms.after() + " responses within " + Units.duration(Duration.ofMillis(terms.withinMillis()))
                         + ", last " + strikes.cause();
+        List<String> routes = counts.routes(id);
         scheduler.schedule(
-                () -> write(writes, id, before, terms.next(strikes.key(), last, reason, clock.millis())),
+                () -> write(writes, id, before, terms.next(strikes.key(), last, reason, routes, clock.millis())),
                 strikes.standby() ? STANDBY_DELAY : Duration.ZERO);
     }
 
@@ -206,11 +209,23 @@ final class BanWriter {
     /** A key begins to count anew when it is banned, and when its ban is lifted. */
     void onChanged(Set<String> ids) {
         if (used) {
-            thread.execute(() -> ids.forEach(id -> {
-                counts.forget(id);
-                writesByPolicy.values().forEach(writes -> writes.pending.remove(id));
-            }));
+            thread.execute(() -> ids.forEach(this::forget));
         }
+    }
+
+    /** Drops the counts, and the bans that are not written yet, of the keys with strikes from such routes. */
+    CompletionStage<Boolean> forgetRoutes(Predicate<List<String>> routes) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    counts.withRoutes(routes).forEach(this::forget);
+                    return true;
+                },
+                thread);
+    }
+
+    private void forget(String id) {
+        counts.forget(id);
+        writesByPolicy.values().forEach(writes -> writes.pending.remove(id));
     }
 
     private void postpone(String cause) {

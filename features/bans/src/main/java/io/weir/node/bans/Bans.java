@@ -1,5 +1,6 @@
 package io.weir.node.bans;
 
+import io.weir.config.change.AffectedRoutes;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.bans.decide.Ban;
 import io.weir.node.bans.decide.BanKey;
@@ -11,12 +12,14 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.RecordTexts;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -31,7 +34,13 @@ import org.slf4j.LoggerFactory;
  */
 final class Bans {
     private static final Logger LOG = LoggerFactory.getLogger(Bans.class);
+    private static final NodeCalls.Topic<Routes, Boolean> FORGET =
+            new NodeCalls.Topic<>("forget-strikes", Routes.class, Boolean.class);
+    private static final Duration FORGET_TIMEOUT = Duration.ofSeconds(2);
 
+    record Routes(List<String> names) {}
+
+    private final NodeCalls calls;
     private final BanStore store;
     private final InstantSource clock;
     private final BanTable table = new BanTable(new SecureRandom().nextLong());
@@ -45,10 +54,12 @@ final class Bans {
     /** @param thread runs one task at a time, in the order in which they are due */
     Bans(BanStore store, NodeCalls calls, OnDemandTask.Scheduler thread, InstantSource clock) {
         this.store = store;
+        this.calls = calls;
         this.clock = clock;
         sender = new StrikeSender(calls, thread, clock);
         writer = new BanWriter(store, table, id -> texts.getOrDefault(id, ""), thread, clock);
         calls.serve(StrikeSender.TOPIC, writer::count);
+        calls.serve(FORGET, routes -> writer.forgetRoutes(own -> AffectedRoutes.includeAny(routes.names, own)));
     }
 
     /** The listener of the log. */
@@ -77,8 +88,13 @@ final class Bans {
                 .toList();
     }
 
-    void strike(BanKey key, BanTerms terms, String cause) {
-        sender.add(key, terms, cause);
+    void strike(BanKey key, BanTerms terms, String cause, List<String> routes) {
+        sender.add(key, terms, cause, routes);
+    }
+
+    /** Makes all nodes forget the strikes from these {@link AffectedRoutes} that have not led to a ban yet. Never fails. */
+    CompletionStage<?> forgetStrikes(List<String> routes) {
+        return calls.callAll(FORGET, new Routes(routes), FORGET_TIMEOUT);
     }
 
     /** Those that hold now. */

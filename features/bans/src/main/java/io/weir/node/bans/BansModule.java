@@ -5,6 +5,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.node.configuration.Rollbacks;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -86,9 +88,21 @@ public final class BansModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         Bans bans = admin.get(Bans.class);
-        admin.changes().addWarnings(next -> suspended(bans, next));
+        admin.changes().addWarnings((before, next) -> suspended(bans, next));
         admin.add(
                 new BanResource(admin.config(), bans, admin.get(ConsumerKeys.class), admin.get(StoredConsumers.class)));
+        RevisionBans ofRevisions = new RevisionBans(bans, admin.get(ConsumerKeys.class));
+        admin.get(Rollbacks.class)
+                .add(rollback ->
+                        BanPolicy.in(admin.config().live().document()).findAny().isEmpty()
+                                ? CompletableFuture.completedFuture(List.of())
+                                : ofRevisions.onRollback(rollback));
+        admin.status()
+                .add(
+                        "bans",
+                        () -> bans.table().size() == 0
+                                ? CompletableFuture.completedFuture(List.of())
+                                : admin.config().history().thenApply(ofRevisions::findings));
         admin.status().addNotes(() -> BanPolicy.in(admin.config().live().document())
                 .flatMap(policy -> note(policy, bans.of(policy).count()).stream())
                 .toList());

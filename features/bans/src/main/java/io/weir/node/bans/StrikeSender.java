@@ -2,6 +2,7 @@ package io.weir.node.bans;
 
 import io.weir.node.bans.decide.BanKey;
 import io.weir.node.bans.decide.BanTerms;
+import io.weir.node.bans.decide.StrikeCounts;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.hash.Rendezvous;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,10 +48,19 @@ final class StrikeSender {
     /**
      * @param cause of the last one
      * @param standby whether another node writes the ban if it can
+     * @param routes where they came from; a node of 0.5.0 sends none
      */
-    record Strikes(BanKey key, int count, String cause, boolean standby) {}
+    record Strikes(BanKey key, int count, String cause, boolean standby, List<String> routes) {
+        Strikes {
+            routes = Objects.requireNonNullElse(routes, List.of());
+        }
+    }
 
-    private record Queued(BanKey key, BanTerms terms, String cause, int count, long time) {}
+    private record Queued(BanKey key, BanTerms terms, String cause, List<String> routes, int count, long time) {
+        Queued followedBy(Queued last) {
+            return new Queued(key, last.terms, last.cause, StrikeCounts.merge(routes, last.routes), count + 1, time);
+        }
+    }
 
     private final NodeCalls calls;
     private final OnDemandTask.Scheduler thread;
@@ -70,12 +81,12 @@ final class StrikeSender {
     }
 
     /** Event loops call it. */
-    void add(BanKey key, BanTerms terms, String cause) {
+    void add(BanKey key, BanTerms terms, String cause, List<String> routes) {
         if (queued.get() >= MAX_QUEUED) {
             lost.increment();
             return;
         }
-        queue.add(new Queued(key, terms, cause, 1, clock.millis()));
+        queue.add(new Queued(key, terms, cause, routes, 1, clock.millis()));
         queued.incrementAndGet();
         flush.wake();
     }
@@ -89,10 +100,7 @@ final class StrikeSender {
         Map<BanKey, Queued> byKey = new LinkedHashMap<>();
         for (int left = queued.getAndSet(0); left > 0; left--) {
             Queued next = queue.remove();
-            byKey.merge(
-                    next.key,
-                    next,
-                    (first, last) -> new Queued(last.key, last.terms, last.cause, first.count + 1, first.time));
+            byKey.merge(next.key, next, Queued::followedBy);
         }
         if (byKey.isEmpty()) {
             return false;
@@ -138,10 +146,11 @@ final class StrikeSender {
                     + 2 * key.policy().length()
                     + key.value().length()
                     + key.issuer().length()
-                    + cause.length();
+                    + cause.length()
+                    + next.routes.stream().mapToInt(String::length).sum();
             time = Math.min(time, next.time);
             terms.put(key.policy(), next.terms);
-            strikes.add(new Strikes(key, next.count, cause, standby));
+            strikes.add(new Strikes(key, next.count, cause, standby, next.routes));
         }
 
         void send() {

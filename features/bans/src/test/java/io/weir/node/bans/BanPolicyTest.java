@@ -4,13 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.admin.ConfigService;
 import io.weir.node.bans.decide.Ban;
+import io.weir.node.configuration.Rollbacks;
+import io.weir.node.consumers.ConsumerKeys;
+import io.weir.node.routing.FormerRouteTable;
+import io.weir.node.state.FormerRoutes;
+import io.weir.node.state.Snapshot;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
+import io.weir.node.support.RecordTexts;
+import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.protocol.cluster.ConfigMark;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +37,10 @@ class BanPolicyTest {
 
     private final SimulatedBans cluster = new SimulatedBans(1);
     private final Bans bans = cluster.start("node");
-    private final TestGateway gateway =
-            TestGateway.start(ports -> ports.with(Bans.class, bans), document(PROXY, "on: []"));
+    private final TestGateway gateway = TestGateway.start(
+            ports -> FakePorts.with(ports, ref -> new byte[] {'s'}, ports.workers())
+                    .with(Bans.class, bans),
+            document(PROXY, "on: []"));
 
     private static String document(String listener, String ban) {
         return """
@@ -145,6 +158,92 @@ class BanPolicyTest {
         assertThat(thrice("/gone", "Key: one\r\n")).containsExactly(410, 410, 403);
         assertThat(status("/gone", CLIENT + "Key: one\r\n")).isEqualTo(403);
         assertThat(thrice("/gone", "Key: two\r\n")).containsOnly(410);
+    }
+
+    @Test
+    void aRequestThatHasLostItsRouteDoesNotCount() {
+        configure(GUARDED, "on: 404");
+        Snapshot before = gateway.snapshots().current();
+        gateway.change(document(GUARDED, "on: 404").replace("/open", "/opne"));
+        gateway.snapshots().formerRoutes = FormerRouteTable.after(
+                FormerRoutes.NONE, before, gateway.snapshots().current(), gateway.clock.millis());
+
+        assertThat(thrice("/open", CLIENT)).containsOnly(404);
+        assertThat(thrice("/none", CLIENT)).containsExactly(404, 404, 403);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "401 | '' | '' | true",
+                "404 | credentials: { bearer: 'env:A' } | '' | true",
+                "401 | credentials: { bearer: 'env:A' } | '' | false",
+                "429 | credentials: { bearer: 'env:A' } | '' | false",
+                "403 | '' | request-headers: { set: { X-Api-Key: ours } } | false",
+                "500 | '' | '' | false"
+            })
+    void aBackendsErrorCountsUnlessItIsAboutTheGateway(int status, String upstream, String route, boolean counts) {
+        try (TestBackend backend =
+                TestBackend.answering(request -> "HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n")) {
+            gateway.change(document(GUARDED, "on: [4xx, 500]")
+                    + "  - { name: app, match: { path: /app }, to: app, %s }\nupstreams: [{ name: app, endpoints: ['%s'], %s }]\n"
+                            .formatted(route, backend.address(), upstream));
+            thrice("/app", CLIENT);
+            assertThat(cluster.audited).hasSize(counts ? 1 : 0);
+        }
+    }
+
+    @Test
+    void aRollbackLiftsTheBansFromItsRoutesAndForgetsTheirStrikes() {
+        configure(GUARDED, "on: 4xx");
+        long since = bans.now();
+        thrice("/gone", CLIENT);
+        thrice("/none", from("192.0.2.1"));
+        status("/gone", from("192.0.2.2"));
+        RevisionBans revisions = new RevisionBans(bans, ConsumerKeys.NONE);
+
+        assertThat(rollBack(revisions, since, true)).singleElement().asString().contains("left 1 ban", "203.0.113.7");
+        assertThat(rollBack(revisions, bans.now() + 1, true)).isEmpty();
+        assertThat(status("/open", CLIENT)).isEqualTo(403);
+
+        assertThat(rollBack(revisions, since, false)).singleElement().asString().contains("lifted 1 ban");
+        assertThat(status("/open", from("192.0.2.1"))).isEqualTo(403);
+        assertThat(thrice("/gone", from("192.0.2.2"))).containsExactly(401, 401, 403);
+        assertThat(thrice("/gone", CLIENT)).containsExactly(401, 401, 403);
+        assertThat(cluster.audited).map(Ban::times).containsOnly(1);
+    }
+
+    private List<String> rollBack(RevisionBans revisions, long since, boolean limited) {
+        CompletionStage<List<String>> notes =
+                revisions.onRollback(new Rollbacks.Rollback(since, List.of("gone"), limited));
+        settle();
+        return notes.toCompletableFuture().join();
+    }
+
+    @Test
+    void manyBansAfterARevisionAreAFinding() {
+        configure(GUARDED, "on: 4xx");
+        List<ConfigService.Revision> history = List.of(new ConfigService.Revision(
+                "2", 2, ConfigService.RevisionState.LIVE, bans.now(), "admin", 1, ConfigMark.Note.NONE));
+        RevisionBans revisions = new RevisionBans(bans, ConsumerKeys.NONE);
+        for (int client = 1; client <= 5; client++) {
+            assertThat(revisions.findings(history)).isEmpty();
+            thrice("/gone", from("192.0.2." + client));
+        }
+        assertThat(revisions.findings(history))
+                .singleElement()
+                .asString()
+                .contains("followed by 5 bans", "weir revert 2");
+    }
+
+    @Test
+    void readsABanOfVersion1() {
+        String text =
+                """
+            {"key":{"policy":"b","consumer":false,"value":"192.0.2.1","issuer":""},
+             "since":1,"until":2,"forgetAt":3,"times":1,"reason":"404","by":"","shadow":false}""";
+        assertThat(RecordTexts.decode(text, Ban.class).routes()).isEmpty();
     }
 
     @Test

@@ -39,7 +39,7 @@ class BanSimulationTest {
     private static void strike(SimulatedBans cluster, int times) {
         List<Bans> nodes = List.copyOf(cluster.nodes.values());
         for (int i = 0; i < times; i++) {
-            nodes.get(i % nodes.size()).strike(SCANNER, TERMS, "404");
+            nodes.get(i % nodes.size()).strike(SCANNER, TERMS, "404", List.of());
         }
         cluster.run(1_000);
     }
@@ -64,7 +64,7 @@ class BanSimulationTest {
                 assertThat(cluster.log).isEmpty();
                 List.copyOf(cluster.nodes.values())
                         .get(random.nextInt(cluster.nodes.size()))
-                        .strike(key, TERMS, "404");
+                        .strike(key, TERMS, "404", List.of());
             }
             cluster.run(1_000);
             assertThat(cluster.audited).hasSize(1);
@@ -146,12 +146,13 @@ class BanSimulationTest {
     void manyAddressesExceedNeitherTheRateOfWritesNorTheNumberOfBans() {
         SimulatedBans cluster = new SimulatedBans(1);
         Bans node = cluster.start("a");
-        Ban manual = new Ban(SCANNER, node.now(), node.now() + HOUR / 2, node.now() + HOUR, 1, "", "admin", false);
+        Ban manual = new Ban(
+                SCANNER, node.now(), node.now() + HOUR / 2, node.now() + HOUR, 1, "", "admin", false, List.of());
         node.store().put(Map.of(SCANNER.id(), RecordTexts.encode(manual)));
         int seconds = 1_050;
         for (int second = 0; second < seconds; second++) {
             for (int i = 0; i < 40; i++) {
-                node.strike(address(second * 40 + i), AT_ONCE, "404");
+                node.strike(address(second * 40 + i), AT_ONCE, "404", List.of());
             }
             cluster.run(1_000);
         }
@@ -167,7 +168,7 @@ class BanSimulationTest {
         SimulatedBans cluster = new SimulatedBans(1);
         Bans node = cluster.start("a");
         for (int i = 0; i < 2_000; i++) {
-            node.strike(new BanKey("other", true, "c" + i, ""), AT_ONCE, "404");
+            node.strike(new BanKey("other", true, "c" + i, ""), AT_ONCE, "404", List.of());
         }
         strike(cluster, 20);
         assertThat(cluster.log).hasSize(BanWriter.WRITES.burst() + 1).containsKey(SCANNER.id());
@@ -177,9 +178,9 @@ class BanSimulationTest {
     void aScannerIsCountedAmongAMillionOtherAddresses() {
         StrikeCounts counts = new StrikeCounts(100_000, 1_000_000);
         for (int i = 1; i <= 1_000_000; i++) {
-            counts.add(Integer.toString(i), TERMS, 1, 0, 0);
+            counts.add(Integer.toString(i), TERMS, 1, List.of(), 0, 0);
             if (i % 50_000 == 0) {
-                assertThat(counts.add("scanner", TERMS, 1, 0, 0)).isEqualTo(i == 1_000_000);
+                assertThat(counts.add("scanner", TERMS, 1, List.of(), 0, 0)).isEqualTo(i == 1_000_000);
             }
         }
         assertThat(counts.keys()).isEqualTo(100_000);

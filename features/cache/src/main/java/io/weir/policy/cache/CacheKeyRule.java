@@ -212,11 +212,11 @@ final class CacheKeyRule {
     }
 
     private String ofRequest(FilterContext exchange, RouteKey route) {
-        boolean versioned = exchange.route().api() != null;
+        boolean byRoute = exchange.route().api() != null || route.sharesUrls();
         boolean reads =
                 !route.headers().isEmpty() || dropsParameters && !route.query().isEmpty();
         Map<String, String> groups = route.groups() ? exchange.match().groups() : Map.of();
-        if (headers.isEmpty() && cookies.isEmpty() && groups.isEmpty() && !consumer && !versioned && !reads) {
+        if (headers.isEmpty() && cookies.isEmpty() && groups.isEmpty() && !consumer && !byRoute && !reads) {
             return "";
         }
         StringBuilder key = new StringBuilder(exchange.route().name());

@@ -1,6 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.config.model.Credential;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Use;
 import io.weir.config.parse.PolicyKind;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Registers the policy {@code cache}. */
 public final class CacheModule implements PolicyModule {
@@ -42,13 +45,15 @@ public final class CacheModule implements PolicyModule {
         }
         CachedPaths cached = new CachedPaths(gateway.configuration());
 
+        Set<String> sharingUrls = sharingUrls(gateway.configuration());
         filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
             RouteKey key = RouteKey.of(
                     route.name(),
                     route.digest(),
                     route.inputs(),
                     route.changeResponses(),
-                    route.policies().stream().anyMatch(CacheModule::asksAServer));
+                    route.policies().stream().anyMatch(CacheModule::asksAServer),
+                    sharingUrls.contains(policy.name()));
             return new CacheFilter(policy, stores, key, sameResource(route), gateway.identityHeaders(route));
         });
         filters.anyRoute(
@@ -56,6 +61,15 @@ public final class CacheModule implements PolicyModule {
                 route -> cached.areChangedBy(route)
                         ? Optional.of(new InvalidationFilter(stores, sameResource(route)))
                         : Optional.empty());
+    }
+
+    /** The policies of the routes that are chosen by more than their URL and method. */
+    private static Set<String> sharingUrls(GatewayConfig config) {
+        return config.routes().stream()
+                .filter(route -> route.match().fieldCount() > 0
+                        || !route.match().listeners().isEmpty())
+                .flatMap(route -> route.policies().stream())
+                .collect(Collectors.toSet());
     }
 
     private static ResourceAliases sameResource(RouteRules route) {

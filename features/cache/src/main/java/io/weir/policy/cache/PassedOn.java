@@ -67,9 +67,11 @@ final class PassedOn {
             }
         }
         if (byConsumer && identity != null) {
-            // A token that is forwarded has more than the consumer's name.
+            // A token that is forwarded or exchanged has more than the consumer's name.
             String credential = !byCredential ? null : exchange.request().header(CacheRequest.AUTHORIZATION);
             all = credential == null ? all : all + "\n\n" + credential;
+            String token = byCredential ? exchange.tokenForBackend() : null;
+            all = token == null || credential != null && credential.endsWith(token) ? all : all + "\n\n" + token;
             all = route.metadata() ? all + "\n\n" + identity.consumer().metadata() : all;
         }
         all = route.country() ? all + "\n\n" + head.clientLocation().countryText() : all;

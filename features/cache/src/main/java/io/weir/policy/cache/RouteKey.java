@@ -16,6 +16,7 @@ import java.util.List;
  * @param asn whether the rules read the client's ASN
  * @param changed whether responses are transformed
  * @param guardedElsewhere whether another server admits the callers, perhaps without naming them
+ * @param sharesUrls whether another route with the same cache may serve its URLs
  */
 public record RouteKey(
         String route,
@@ -26,12 +27,18 @@ public record RouteKey(
         boolean country,
         boolean asn,
         boolean changed,
-        boolean guardedElsewhere) {
+        boolean guardedElsewhere,
+        boolean sharesUrls) {
     private static final char DIGEST = '~';
 
     /** @param digest of the rules; empty: there are none */
     public static RouteKey of(
-            String name, String digest, RequestInputs inputs, boolean changed, boolean guardedElsewhere) {
+            String name,
+            String digest,
+            RequestInputs inputs,
+            boolean changed,
+            boolean guardedElsewhere,
+            boolean sharesUrls) {
         return new RouteKey(
                 digest.isEmpty() ? name : name + DIGEST + digest,
                 inputs.headers().stream().sorted().map(HeaderName::of).toList(),
@@ -41,7 +48,8 @@ public record RouteKey(
                 inputs.country(),
                 inputs.asn(),
                 changed,
-                guardedElsewhere);
+                guardedElsewhere,
+                sharesUrls);
     }
 
     /** The route's name alone. */

@@ -14,12 +14,16 @@ import io.weir.policy.cache.decide.Storability.Verdict;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.ConditionalRequests;
+import io.weir.protocol.http.value.MediaType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An upstream fetch. Stores the response as it streams, or revalidates an entry (RFC 9111 §3, §4.3). */
 final class UpstreamFetch implements ResponseObserver {
+    private static final Set<String> STREAMS = Set.of("text/event-stream", "multipart/x-mixed-replace");
+
     private final CacheStore store;
     private final CacheRequest asked;
     private final @Nullable PendingFetch flight;
@@ -162,6 +166,10 @@ final class UpstreamFetch implements ResponseObserver {
     }
 
     private Verdict verdict(StoredHead arrived) {
+        // It may never end, so other requests must not wait for it.
+        if (length(arrived) < 0 && STREAMS.contains(MediaType.essence(arrived.header("content-type")))) {
+            return Verdict.STREAM;
+        }
         Storability.Response response = new Storability.Response(
                 arrived.status(),
                 arrived.control(),

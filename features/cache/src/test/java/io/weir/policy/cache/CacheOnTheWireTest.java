@@ -661,4 +661,28 @@ final class CacheOnTheWireTest {
             Await.until(() -> "nothing is under way", () -> gateway.inFlight() == 0);
         }
     }
+
+    @Test
+    void eachClientGetsAnEventStreamOfItsOwn() {
+        String begun =
+                """
+            HTTP/1.1 200 OK\r
+            Cache-Control: max-age=60\r
+            Content-Type: text/event-stream\r
+            Transfer-Encoding: chunked\r
+            \r
+            6\r
+            data:1\r
+            """;
+        try (Scene scene = Scene.of(request -> begun);
+                WireClient second = scene.gateway.client()) {
+            for (WireClient client : List.of(scene.client, second)) {
+                assertTrue(client.send("GET /events HTTP/1.1\r\nHost: a\r\n\r\n")
+                        .head()
+                        .cacheStatus()
+                        .contains("detail=stream"));
+                assertEquals("data:1", client.chunk());
+            }
+        }
+    }
 }

@@ -192,7 +192,7 @@ final class PeerSimulationTest {
         private final CacheFilter filter = new CacheFilter(
                 POLICY,
                 caches,
-                new RouteKey(ROUTE.name(), List.of(), List.of(), false, false, false, false, false, false),
+                new RouteKey(ROUTE.name(), List.of(), List.of(), false, false, false, false, false, false, false),
                 ResourceAliases.NONE);
         private final PeerCacheServer door = new PeerCacheServer(caches);
         private int floor;

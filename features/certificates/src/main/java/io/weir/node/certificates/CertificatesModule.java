@@ -20,7 +20,7 @@ public final class CertificatesModule implements NodeModule {
     public void addAdmin(AdminParts admin) {
         CertificateService certificates = admin.get(CertificateService.class);
         admin.add(new CertificateResource(admin.system(), certificates, admin.config()));
-        admin.changes().addWarnings(certificates::warnings);
+        admin.changes().addWarnings((before, next) -> certificates.warnings(next));
         admin.status()
                 .add(
                         "certificates",

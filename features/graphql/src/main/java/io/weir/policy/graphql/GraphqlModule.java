@@ -26,7 +26,7 @@ public final class GraphqlModule implements PolicyModule {
 
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
-        BoundedWork workers = gateway.workers(64);
+        BoundedWork workers = gateway.bodyWorkers();
         filters.perPolicy(
                 Stage.GRAPHQL, GraphqlPolicy.class, policy -> new GraphqlFilter(policy, gateway.files(), workers));
     }

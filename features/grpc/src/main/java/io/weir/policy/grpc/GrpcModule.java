@@ -35,7 +35,7 @@ public final class GrpcModule implements PolicyModule {
 
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
-        BoundedWork workers = gateway.workers(32);
+        BoundedWork workers = gateway.bodyWorkers();
         filters.perPolicy(Stage.GRPC_WEB_CALL, GrpcPolicy.Web.class, policy -> new WebCallFilter());
         filters.perPolicy(
                 Stage.GRPC_WEB_BODY, GrpcPolicy.Web.class, policy -> new WebBodyFilter(policy.messageBytes()));

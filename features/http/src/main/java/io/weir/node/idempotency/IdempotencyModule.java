@@ -29,6 +29,7 @@ public final class IdempotencyModule implements PolicyModule {
                         IdempotencyModule::read,
                         PolicyKind.Rule.GUARDS,
                         PolicyKind.Rule.ONLY_LIMITS,
+                        PolicyKind.Rule.FOLLOWS_ADAPTATION,
                         PolicyKind.Rule.ONCE_PER_ROUTE,
                         PolicyKind.Rule.NEEDS_UPSTREAM)
                 .about("Forwards the requests with the same `Idempotency-Key` at most once.")

@@ -30,6 +30,9 @@ final class AddressListParser {
 
     private static final String EMPTY = "# empty";
     private static final Pattern TOR_OR_JSON = Pattern.compile("ExitAddress (\\S+) .*|\\{.*\"cidr\": ?\"([^\"]+)\".*}");
+    /** A second column. Its number is ignored. */
+    private static final Pattern SCORE = Pattern.compile("[ \\t]+\\d{1,9}$");
+
     private static final Pattern NO_ENTRY =
             Pattern.compile("(?:ExitNode|Published|LastStatus) .*|\\{\"type\": ?\"metadata\".*");
 
@@ -118,8 +121,9 @@ final class AddressListParser {
         if (entry.isEmpty()) {
             return;
         }
-        Optional<AddressSet.IpNetwork> network =
-                AddressSet.IpNetwork.parse(entry).or(() -> embedded(line));
+        Optional<AddressSet.IpNetwork> network = AddressSet.IpNetwork.parse(entry)
+                .or(() -> embedded(line))
+                .or(() -> AddressSet.IpNetwork.parse(SCORE.matcher(entry).replaceFirst("")));
         if (network.isPresent()) {
             networks.add(network.get());
             if (networks.size() > MAX_NETWORKS) {

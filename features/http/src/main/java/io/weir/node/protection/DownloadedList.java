@@ -6,6 +6,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.decide.AddressSet;
 import io.weir.node.support.PrivateFiles;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.http.value.HttpDate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -38,6 +39,7 @@ final class DownloadedList implements AddressList {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration FIRST_RETRY = Duration.ofSeconds(30);
+    private static final Duration MAX_RETRY_AFTER = Duration.ofDays(1);
     private static final int MAX_DOUBLINGS = 10;
     private static final int MAX_REDIRECTS = 5;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
@@ -55,6 +57,9 @@ final class DownloadedList implements AddressList {
 
     private @Nullable CompletableFuture<HttpCalls.Reply> pending;
     private Instant attempted = Instant.EPOCH;
+    /** As the server has asked with {@code Retry-After}. */
+    private Instant notBefore = Instant.EPOCH;
+
     private int failures;
 
     DownloadedList(String name, URI url, Path copy, HttpCalls.Downloads calls, InstantSource clock) {
@@ -97,7 +102,8 @@ final class DownloadedList implements AddressList {
     private boolean readCopy() {
         try {
             networks = parse(copy);
-            status.succeeded(networks.size(), Files.getLastModifiedTime(copy).toInstant());
+            attempted = Files.getLastModifiedTime(copy).toInstant();
+            status.succeeded(networks.size(), attempted);
             return true;
         } catch (IOException | StagingException missingOrDamaged) {
             return false;
@@ -107,7 +113,9 @@ final class DownloadedList implements AddressList {
     /** Does not wait for the server, so that a slow one delays no other list. */
     @Override
     public synchronized void poll(Instant now, Duration refresh) {
-        if (pending == null && Duration.between(attempted, now).abs().compareTo(pause(failures, refresh)) >= 0) {
+        if (pending == null
+                && !now.isBefore(notBefore)
+                && Duration.between(attempted, now).abs().compareTo(pause(failures, refresh)) >= 0) {
             attempted = now;
             pending = download(url, TIMEOUT, 0);
         }
@@ -192,6 +200,7 @@ final class DownloadedList implements AddressList {
                 replace(reply);
                 status.succeeded(networks.size(), now);
             } else if (reply.status() != 304 || conditions.isEmpty()) {
+                header(reply, "retry-after").ifPresent(text -> notBefore = now.plus(retryAfter(text, now)));
                 throw new IOException("the response has the status " + reply.status());
             }
         } catch (IOException | CompletionException e) {
@@ -200,6 +209,15 @@ final class DownloadedList implements AddressList {
         }
         failures = 0;
         status.confirmed(now);
+    }
+
+    /** Seconds or a date (RFC 9110 §10.2.3). */
+    private static Duration retryAfter(String text, Instant now) {
+        long date = HttpDate.parse(text, now.getEpochSecond());
+        long seconds = text.matches("\\d{1,18}")
+                ? Long.parseLong(text)
+                : date == HttpDate.NONE ? 0 : date - now.getEpochSecond();
+        return Duration.ofSeconds(Math.min(seconds, MAX_RETRY_AFTER.toSeconds()));
     }
 
     private static String reason(Throwable cause) {

@@ -13,7 +13,6 @@ import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.HeaderName;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /**
  * A compiled adapted version. Immutable.
@@ -31,8 +30,6 @@ record AdaptedVersion(
     private static final int SMALL = 16 * 1024;
 
     private static final int FEW_RULES = 16;
-    private static final int PARALLEL = 2;
-    private static final int WAITING = 64;
     private static final int MAX_EXAMPLE_BYTES = 4 * 1024 * 1024;
 
     /**
@@ -68,11 +65,6 @@ record AdaptedVersion(
     /** @param workers where large bodies are adapted */
     Filter filter(BoundedWork workers) {
         return new AdaptFilter(this, workers);
-    }
-
-    /** Shared by all versions of a configuration. */
-    static BoundedWork workers(Executor workers) {
-        return new BoundedWork(workers, PARALLEL, WAITING);
     }
 
     /**

@@ -14,7 +14,7 @@ import io.weir.policy.api.Stage;
 public final class VersionsModule implements NodeModule {
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        BoundedWork workers = AdaptedVersion.workers(gateway.workerPool());
+        BoundedWork workers = gateway.bodyWorkers();
         filters.serves(Adaptation.class);
         filters.optional(Stage.ADAPT, route -> route.description()
                 .version()

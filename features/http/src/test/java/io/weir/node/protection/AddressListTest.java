@@ -92,6 +92,7 @@ final class AddressListTest {
                 "; DROP\n192.0.2.0/24 ; SBL1\n",
                 "\ufeff#\r\n# netset\r\n192.0.2.7\u00a0\r\n",
                 "\r192.0.2.7\r",
+                "# address, score\n192.0.2.7\t9\n",
                 "ExitNode 0A\nPublished 2027-01-01 10:00:00\nLastStatus 2027-01-01 11:00:00\nExitAddress 192.0.2.7 2027-01-01 11:02:00\n",
                 "{\"cidr\":\"192.0.2.0/24\",\"sblid\":\"SBL1\"}\n{\"type\":\"metadata\",\"records\":1}"
             })
@@ -210,5 +211,22 @@ final class AddressListTest {
             assertThat(sources.poll(Instant.now())).isFalse();
             assertThat(folder).isEmptyDirectory();
         }
+    }
+
+    @Test
+    void asksNoSoonerThanTheServerAndTheDateOfItsCopyAllow() {
+        download("/list", DataSource.Purpose.CHANGE);
+        DownloadedList restarted = download("/list", DataSource.Purpose.DECIDED);
+        Instant start = restarted.status().date();
+        restarted.poll(start.plusSeconds(60), HOUR);
+        assertThat(server.requests()).hasSize(1);
+
+        response = "HTTP/1.1 429 Too Many Requests\r\nRetry-After: 7200\r\nContent-Length: 0\r\n\r\n";
+        for (int hours = 1; hours <= 2; hours++) {
+            restarted.poll(start.plus(HOUR.multipliedBy(hours)), HOUR);
+        }
+        assertThat(server.requests()).hasSize(2);
+        restarted.poll(start.plus(HOUR.multipliedBy(3)), HOUR);
+        assertThat(server.requests()).hasSize(3);
     }
 }

@@ -11,10 +11,12 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.UpstreamAdmission;
 import io.weir.node.state.decide.Slot;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.ClientAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -84,12 +86,9 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
         return filter;
     }
 
-    /** @param routeKey the value for the {@code route} key */
-    public static ConcurrencyFilter of(Concurrency.PerKey policy, byte[] routeKey, ConcurrencyLimits limits) {
+    public static ConcurrencyFilter of(Concurrency.PerKey policy, KeyReader[] keys, ConcurrencyLimits limits) {
         Map<String, Limit> plans = new HashMap<>();
         policy.plans().forEach((plan, terms) -> plans.put(plan, limit(policy.name() + "/" + plan, terms, limits)));
-        KeyReader[] keys =
-                policy.keys().stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new);
         return new ConcurrencyFilter(limit(policy.name(), policy.limit(), limits), plans, keys, LIMITED);
     }
 
@@ -136,6 +135,7 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
         if (limit.policy() != null) {
             exchange.log().deniedBy(limit.policy());
         }
+        exchange.log().blame(limit.table().isOnHold() ? Blame.GATEWAY : KeyReader.blame(keys, exchange));
         exchange.response().addHeader("Retry-After", "1");
         exchange.resume(exchange.deny(verdict == Verdict.TIMED_OUT ? late(problem) : problem));
     }
@@ -198,8 +198,10 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
 
     private static long client(FilterContext exchange) {
         ConsumerPlan consumer = exchange.consumer();
-        byte[] bytes = consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
-        return Rendezvous.hash(bytes, 0, bytes.length);
+        byte[] address = exchange.head().clientAddress();
+        return consumer == null
+                ? Rendezvous.hash(address, ClientAddress.start(address), ClientAddress.end(address))
+                : Rendezvous.hash(consumer.keyBytes(), 0, consumer.keyBytes().length);
     }
 
     /** One key for each endpoint. */

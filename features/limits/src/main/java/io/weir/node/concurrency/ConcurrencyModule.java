@@ -34,9 +34,8 @@ public final class ConcurrencyModule implements NodeModule {
                 Concurrency.PerKey.class,
                 (policy, route) -> route.keyed(
                         policy,
-                        policy.keys(),
                         shared,
-                        key -> ConcurrencyFilter.of(policy, key, gateway.service(ConcurrencyLimits.class))));
+                        keys -> ConcurrencyFilter.of(policy, keys, gateway.service(ConcurrencyLimits.class))));
     }
 
     @Override

@@ -19,7 +19,7 @@ final class BodyCost implements ResponseTranslation {
     private final LongConsumer onCost;
     private boolean events;
 
-    /** @param onCost gets the whole cost so far, before the client sees the part that states it */
+    /** @param onCost gets the whole cost so far, before the client sees the part that states it. It is not called without one */
     BodyCost(Policy.Cost cost, JsonScanner.Pointers pointers, LongConsumer onCost) {
         this.cost = cost;
         this.scanner = new JsonScanner(pointers);
@@ -57,7 +57,9 @@ final class BodyCost implements ResponseTranslation {
         for (List<String> alternatives : cost.responseJson()) {
             sum += scanner.highest(alternatives);
         }
-        onCost.accept((long) Math.min(Policy.Cost.MAX, Math.ceil(Math.max(sum, scanner.highest(cost.totals())))));
+        if (scanner.hasNumber()) {
+            onCost.accept((long) Math.min(Policy.Cost.MAX, Math.ceil(Math.max(sum, scanner.highest(cost.totals())))));
+        }
         to.body(data);
     }
 

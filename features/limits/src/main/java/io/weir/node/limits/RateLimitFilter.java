@@ -1,7 +1,6 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
-import io.weir.config.model.RequestKey;
 import io.weir.node.limits.decide.JsonScanner;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.KeyReader;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class RateLimitFilter implements Filter {
     public static final Problem LIMITED = Problem.of(429, "rate-limited", "Too many requests");
     public static final Problem EXCEEDED = Problem.of(429, "quota-exceeded", "The quota is used up");
-    private static final Problem UNDECIDED = Problem.of(503, "undecided", "A policy did not finish in time")
+    private static final Problem UNDECIDED = Problem.of(503, "undecided", "The quota could not be checked")
             .withDetail("The request could not be counted in its quota.");
     private static final Pattern COST = Pattern.compile("[0-9]{1,30}(?:\\.[0-9]{1,30})?");
     private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
@@ -61,9 +60,8 @@ public final class RateLimitFilter implements Filter {
         final HeaderLineBuilder line = new HeaderLineBuilder();
     }
 
-    /** @param routeKey the value for the {@code route} key */
-    public RateLimitFilter(List<RequestKey> keys, CompiledRateLimit terms, byte[] routeKey) {
-        this(keys.stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new), terms, null, null);
+    public RateLimitFilter(KeyReader[] keys, CompiledRateLimit terms) {
+        this(keys, terms, null, null);
     }
 
     private RateLimitFilter(
@@ -140,7 +138,10 @@ public final class RateLimitFilter implements Filter {
 
     private Outcome admit(FilterContext exchange, byte[] key, int start, int end, LimitStatus status) {
         CompiledRateLimit own = termsOf(exchange);
-        own.recordCost(exchange, own.cost.tokens());
+        exchange.log().cost(own.cost.tokens());
+        if (own.cost.tokens() > 1) {
+            own.bill(exchange, own.cost.tokens());
+        }
         QuotaUse use = own.notices == null ? null : QuotaUse.begin(exchange, own.notices);
         for (int i = 0; i < own.meters.length; i++) {
             Admission admission = own.meters[i].limiter.admit(key, start, end, exchange.nowNanos(), status);
@@ -160,7 +161,7 @@ public final class RateLimitFilter implements Filter {
     }
 
     /** In shadow mode the exchange is not used, because it may have ended. */
-    private static Outcome conclude(
+    private Outcome conclude(
             FilterContext exchange,
             CompiledRateLimit terms,
             Meter meter,
@@ -194,11 +195,12 @@ public final class RateLimitFilter implements Filter {
         }
         exchange.response().addHeader("Retry-After", Long.toString(Math.max(1, resetSeconds)));
         exchange.log().deniedBy(terms.name);
+        exchange.log().blame(KeyReader.blame(keys, exchange));
         return exchange.deny(quota == null ? LIMITED : quota.onDenied(status));
     }
 
     /** A request whose admission or cost is not known yet. Confined to its loop. */
-    private static final class PendingRequest implements Limiter.Waiter {
+    private final class PendingRequest implements Limiter.Waiter {
         private final FilterContext exchange;
         private final Executor loop;
         private final CompiledRateLimit terms;
@@ -263,7 +265,9 @@ public final class RateLimitFilter implements Filter {
 
         private void onCost(long whole) {
             cost = Math.max(cost, whole);
-            terms.recordCost(exchange, cost);
+            exchange.log().cost(cost);
+            // A limit takes one token before it knows the cost, but a bill has what was reported.
+            terms.bill(exchange, whole);
             charge();
         }
 
@@ -428,11 +432,9 @@ public final class RateLimitFilter implements Filter {
             return new CompiledRateLimit(this, rate, quota);
         }
 
-        /** A limit that protects a backend, or is only being tried, must not change what customers pay. */
-        private void recordCost(FilterContext exchange, long counted) {
-            exchange.log().cost(counted);
-            if (counted > 1 && !shadow && policy.keys().contains(RequestKey.CONSUMER)) {
-                CoreContext.of(exchange).billUnits(counted);
+        private void bill(FilterContext exchange, long units) {
+            if (policy.setsUnits()) {
+                CoreContext.of(exchange).billUnits(units);
             }
         }
 

@@ -62,10 +62,8 @@ public final class RateLimitModule implements NodeModule {
         BiFunction<Policy.RateLimit, CoreRoute, RateLimitFilter> whole =
                 (policy, route) -> (RateLimitFilter) route.keyed(
                         policy,
-                        policy.keys(),
                         shared,
-                        key -> new RateLimitFilter(
-                                policy.keys(), Objects.requireNonNull(limits.get(policy.name())), key));
+                        keys -> new RateLimitFilter(keys, Objects.requireNonNull(limits.get(policy.name()))));
         // Quotas come last, so that requests which a rate denies do not use them.
         filters.withRoute(
                 Stage.RATE_LIMIT,

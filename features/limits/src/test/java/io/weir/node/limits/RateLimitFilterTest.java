@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
+import io.weir.node.state.KeyReader;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.testkit.Allocations;
@@ -109,9 +110,8 @@ final class RateLimitFilterTest {
                 false);
         Map<String, FakeLimiter> asked = new HashMap<>();
         RateLimitFilter filter = new RateLimitFilter(
-                policy.keys(),
-                new CompiledRateLimit(policy, of -> asked.computeIfAbsent(of.name(), any -> new FakeLimiter())),
-                new byte[0]);
+                KeyReader.of(policy.keys(), new byte[0], ""),
+                new CompiledRateLimit(policy, of -> asked.computeIfAbsent(of.name(), any -> new FakeLimiter())));
         TestExchange exchange = TestExchange.of("GET /").identifiedAs(ConsumerPlan.declared("acme", Set.of(), plan));
         filter.onRequest(exchange);
         String[] parts = limit.split(";", 2);
@@ -169,9 +169,8 @@ final class RateLimitFilterTest {
         Policy.RateLimit policy =
                 new Policy.RateLimit("five", new RequestKey(kind, name), 5, 10, Policy.WhenOwnerLost.SHARE);
         return new RateLimitFilter(
-                policy.keys(),
-                new CompiledRateLimit(policy, any -> limiter),
-                "the route".getBytes(StandardCharsets.UTF_8));
+                KeyReader.of(policy.keys(), "the route".getBytes(StandardCharsets.UTF_8), ""),
+                new CompiledRateLimit(policy, any -> limiter));
     }
 
     private static final class FakeLimiter implements Limiter {

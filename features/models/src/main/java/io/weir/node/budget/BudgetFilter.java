@@ -14,6 +14,8 @@ import io.weir.node.state.McpCall;
 import io.weir.node.state.McpRound;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
+import io.weir.node.support.Failures;
+import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -27,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reserves the most that a request can cost before it is forwarded. Its {@link Bill} settles that afterwards. A dry run only looks at the sum. */
 final class BudgetFilter implements Filter {
@@ -35,8 +39,9 @@ final class BudgetFilter implements Filter {
     private static final Problem NO_PRICE = Problem.of(403, "no-price", "The request has no price");
     private static final Problem UNBOUNDED = Problem.of(400, "unbounded-cost", "The cost of the request has no bound");
     private static final Problem UNDECIDED = Problem.of(503, "undecided", "The budget could not be checked")
-            .withDetail("The cost of the request could not be reserved in its budget: this node has too little credit,"
-                    + " and no majority of the cluster has replied.");
+            .withDetail("The cost of the request could not be reserved in its budget. The node's log has the cause.");
+    private static final Logger LOG = LoggerFactory.getLogger(BudgetFilter.class);
+    private static final LogThrottle FAILURES = new LogThrottle();
 
     private final BudgetPolicy policy;
 
@@ -54,11 +59,10 @@ final class BudgetFilter implements Filter {
     private final String currency;
 
     BudgetFilter(BudgetPolicy policy, BudgetPolicy terms, CoreModule.CoreRoute route, CoreModule.CoreGateway gateway) {
-        byte[] routeKey = route.key();
         others = Operations.of(route.description());
         this.policy = policy;
         this.terms = terms;
-        keys = policy.keys().stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new);
+        keys = route.keyReaders(policy);
         state = gateway.clusterState(policy);
         bodies = new ModelBodies(terms.maxBody(), gateway);
         counters = gateway.service(BudgetCounters.class);
@@ -139,7 +143,9 @@ final class BudgetFilter implements Filter {
                 exchange,
                 bill,
                 bound.amount(),
-                bound.isFixed() ? null : usage -> Charge.of(usage, model, price, terms));
+                bound.isFixed()
+                        ? null
+                        : usage -> Charge.of(usage.inWordsOf(price, request.api()), model, price, terms));
     }
 
     /** The one that earlier budgets have begun for this provider, or a new one. */
@@ -202,6 +208,12 @@ final class BudgetFilter implements Filter {
                 state.reserve(key, amount, ceiling, end).toCompletableFuture();
         BiFunction<Optional<ClusterState.Reservation>, @Nullable Throwable, Admission> hold = (result, failure) -> {
             if (failure != null) {
+                if (FAILURES.tryAcquire()) {
+                    LOG.warn(
+                            "the budget {} could not reserve the cost of a request: {}",
+                            policy.name(),
+                            Failures.unwrap(failure).toString());
+                }
                 return Admission.UNDECIDED;
             }
             result.ifPresent(reservation -> bill.add(
@@ -251,6 +263,7 @@ final class BudgetFilter implements Filter {
     }
 
     private Outcome reject(CoreContext exchange, long amount, long ceiling, ClusterState.Sum sum, Instant end) {
+        exchange.log().blame(KeyReader.blame(keys, exchange));
         long left = Math.max(0, ceiling + sum.added() - sum.settled());
         String detail = "The request can cost " + Money.text(amount) + currency + ", and " + Money.text(left) + currency
                 + " are unspent in the budget " + policy.name();

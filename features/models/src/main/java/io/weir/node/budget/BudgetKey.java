@@ -1,5 +1,6 @@
 package io.weir.node.budget;
 
+import io.weir.config.model.CallerNames;
 import io.weir.config.model.RequestKey;
 import io.weir.node.limits.CombinedKey;
 import io.weir.node.state.KeyReader;
@@ -36,7 +37,7 @@ record BudgetKey(String id, String text, String plan) {
             parts.add(part);
             text.add(
                     switch (keys.get(i).kind()) {
-                        case CONSUMER -> consumer == null ? IpAddress.text(part) : consumer.name();
+                        case CONSUMER -> consumer == null ? IpAddress.text(part) : CallerNames.shown(consumer.key());
                         case ADDRESS -> IpAddress.text(part);
                         default -> keys.get(i).mayBeSecret() ? HIDDEN : new String(part, StandardCharsets.UTF_8);
                     });

@@ -133,8 +133,7 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
     private Stream<SpendReport.Budget> unused() {
         return directory
                 .policies()
-                .filter(policy -> policy.keys().stream()
-                        .anyMatch(key -> key.kind() != RequestKey.Kind.ALL && key.kind() != RequestKey.Kind.ROUTE))
+                .filter(policy -> policy.keys().stream().anyMatch(key -> !key.isCommon()))
                 .map(policy -> budgets.view(policy, new BudgetKey("", OTHERS, ""), 0, new ClusterState.Sum(0, 0, 0)));
     }
 

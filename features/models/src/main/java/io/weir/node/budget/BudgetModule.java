@@ -45,6 +45,7 @@ public final class BudgetModule implements NodeModule {
                         BudgetReader::read,
                         Rule.GUARDS,
                         Rule.ONLY_LIMITS,
+                        Rule.FOLLOWS_ADAPTATION,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
                 .about("Caps the spending on model APIs and tools.")

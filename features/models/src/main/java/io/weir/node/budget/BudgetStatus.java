@@ -124,8 +124,7 @@ final class BudgetStatus {
         boolean shared = directory
                 .policies()
                 .filter(policy -> policy.name().equals(first.policy()))
-                .anyMatch(policy -> policy.keys().stream()
-                        .allMatch(key -> key.kind() == RequestKey.Kind.ALL || key.kind() == RequestKey.Kind.ROUTE));
+                .anyMatch(policy -> policy.keys().stream().allMatch(RequestKey::isCommon));
         String names = keys.stream()
                 .limit(NAMED_KEYS)
                 .map(one -> one.budget.key().isEmpty() ? "those without a value" : one.budget.key())

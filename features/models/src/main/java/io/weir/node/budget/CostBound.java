@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -38,7 +39,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
             safety_settings labels""");
 
     /** The fields that choose a price. They are plain with a word that has one. */
-    private static final List<String> TIER_FIELDS = List.of("service_tier", "speed", "inference_geo");
+    private static final List<String> TIER_FIELDS = List.of("service_tier", "serviceTier", "speed", "inference_geo");
 
     /** What the settings of an account can choose for a request that says nothing. */
     private static final Map<String, List<String>> ACCOUNT_TIERS =
@@ -137,9 +138,15 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
             inputs.add(TokenKind.AUDIO_INPUT);
         }
         boolean speaks = sent.has("audio") || sent.text("modalities").equals("other");
-        Set<TokenKind> outputs = speaks ? Set.of(TokenKind.OUTPUT, TokenKind.AUDIO_OUTPUT) : Set.of(TokenKind.OUTPUT);
+        Set<TokenKind> outputs = EnumSet.of(TokenKind.OUTPUT);
+        if (speaks || api.isGemini() && !limit.onlyText() && price.has(TokenKind.AUDIO_OUTPUT)) {
+            outputs.add(TokenKind.AUDIO_OUTPUT);
+        }
+        if (!limit.onlyText() && price.has(TokenKind.IMAGE_OUTPUT)) {
+            outputs.add(TokenKind.IMAGE_OUTPUT);
+        }
         BigDecimal dearest = BigDecimal.ZERO;
-        for (List<String> tiers : possibleTiers(sent)) {
+        for (List<String> tiers : possibleTiers(sent, price)) {
             dearest = dearest.max(ofTokens(price, tiers, inputs, input, outputs, limit.tokens()));
         }
         long amount = Price.roundUp(dearest) + price.units().perRequest().orElse(0L);
@@ -159,7 +166,8 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
     private static boolean isPlain(ModelRequest sent, String field, Price price) {
         String text = sent.text(field);
         if (TIER_FIELDS.contains(field)) {
-            return !text.isEmpty() && Usage.isUsual(text) || text.equals("flex") || price.knows(text);
+            String tier = tier(sent, field, price);
+            return !text.isEmpty() && Usage.isUsual(tier) || tier.equals("flex") || price.knows(tier);
         }
         return PLAIN_FIELDS.contains(field)
                 || sent.api().outputLimits.contains(field)
@@ -175,18 +183,23 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
                 || part.equals("input_audio") && price.has(TokenKind.AUDIO_INPUT);
     }
 
+    private static String tier(ModelRequest sent, String field, Price price) {
+        return price.wordFor(sent.api(), sent.text(field).toLowerCase(Locale.ROOT));
+    }
+
     /** A provider may also serve a request in the standard tier, in place of the one that it asks for. */
-    private static List<List<String>> possibleTiers(ModelRequest sent) {
+    private static List<List<String>> possibleTiers(ModelRequest sent, Price price) {
         List<List<String>> all = List.of(List.of());
         for (String field : TIER_FIELDS) {
-            String asked = sent.text(field);
+            String asked = tier(sent, field, price);
             List<String> words = asked.isEmpty() || asked.equals("auto")
                     ? ACCOUNT_TIERS.getOrDefault(field, List.of())
-                    : List.of(asked);
+                    : price.servedAs(sent.api(), asked);
             List<List<String>> more = new ArrayList<>(all);
             for (List<String> before : all) {
-                words.forEach(word ->
-                        more.add(Stream.concat(before.stream(), Stream.of(word)).toList()));
+                words.forEach(word -> more.add(Stream.concat(before.stream(), Stream.of(word))
+                        .distinct()
+                        .toList()));
             }
             all = more;
         }

@@ -17,15 +17,16 @@ import java.util.stream.Stream;
  * @param tokens of all choices
  * @param written the limit for one choice if the client has sent none; otherwise 0
  * @param unbounded the options whose output the limit may not cover
+ * @param onlyText whether it rules out images and audio. If it says nothing, the model decides
  */
-record OutputLimit(ModelRequest request, long tokens, long written, List<String> unbounded) {
+record OutputLimit(ModelRequest request, long tokens, long written, List<String> unbounded, boolean onlyText) {
     static OutputLimit of(ModelRequest sent, Price.Limits limits) throws InvalidException {
         ModelApi api = sent.api();
         if (api.isGemini()) {
             return ofGemini(sent, limits);
         }
         if (api == ModelApi.COMPACTION) { // it takes no limit
-            return new OutputLimit(sent, limits.maxOutput(), 0, List.of());
+            return new OutputLimit(sent, limits.maxOutput(), 0, List.of(), true);
         }
         // That fills Anthropic's cache. Other servers take 0 for no limit.
         boolean wantsNone = api == ModelApi.MESSAGES && sent.text("max_tokens").equals("0");
@@ -46,7 +47,11 @@ record OutputLimit(ModelRequest request, long tokens, long written, List<String>
         long choices = Math.max(1, Math.max(sent.positiveNumber("n"), sent.positiveNumber("best_of")));
         boolean runsSeveral = !Set.of("", "standard").contains(sent.text("reasoning"));
         return new OutputLimit(
-                request, choices * (asked + written), written, runsSeveral ? List.of("reasoning.mode") : List.of());
+                request,
+                choices * (asked + written),
+                written,
+                runsSeveral ? List.of("reasoning.mode") : List.of(),
+                sent.text("modalities").equals("text"));
     }
 
     /** Gemini takes each name in two spellings. */
@@ -60,19 +65,23 @@ record OutputLimit(ModelRequest request, long tokens, long written, List<String>
         }
         long asked = Math.max(positive(config, "maxOutputTokens"), positive(config, "max_output_tokens"));
         long choices = Math.max(1, Math.max(positive(config, "candidateCount"), positive(config, "candidate_count")));
-        boolean onlyText = Stream.of("responseModalities", "response_modalities")
+        List<JsonNode> modalities = Stream.of("responseModalities", "response_modalities")
                 .flatMap(name -> config.path(name).isValueNode()
                         ? Stream.of(config.path(name))
                         : config.path(name).valueStream())
-                .allMatch(modality -> modality.isNull() || modality.asText().equalsIgnoreCase("text"));
-        List<String> unbounded = onlyText ? List.of() : List.of("responseModalities");
+                .filter(modality -> !modality.isNull())
+                .toList();
+        boolean asksForMedia =
+                modalities.stream().anyMatch(modality -> !modality.asText().equalsIgnoreCase("text"));
+        boolean onlyText = !asksForMedia && !modalities.isEmpty();
+        List<String> unbounded = asksForMedia ? List.of("responseModalities") : List.of();
         if (asked > 0 || limits.maxOutput() == 0) {
-            return new OutputLimit(sent, choices * asked, 0, unbounded);
+            return new OutputLimit(sent, choices * asked, 0, unbounded, onlyText);
         }
         ObjectNode limited = config instanceof ObjectNode own ? own : JsonNodeFactory.instance.objectNode();
         limited.put("maxOutputTokens", limits.maxOutput()).remove("max_output_tokens");
         return new OutputLimit(
-                sent.withObject(field, limited), choices * limits.maxOutput(), limits.maxOutput(), unbounded);
+                sent.withObject(field, limited), choices * limits.maxOutput(), limits.maxOutput(), unbounded, onlyText);
     }
 
     /** 0 if the field is missing or null. */

@@ -1,9 +1,11 @@
 package io.weir.node.budget;
 
 import io.weir.node.models.ByName;
+import io.weir.node.models.ModelApi;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -49,6 +51,19 @@ record Price(
 
     boolean knows(String tier) {
         return tiers.containsKey(tier) || factors.containsKey(tier);
+    }
+
+    /** The words that a response can have for a tier. OpenAI answers {@code fast} with {@code priority}; Anthropic's is a speed. */
+    List<String> servedAs(ModelApi api, String tier) {
+        List<String> synonyms = List.of("fast", "priority");
+        return api != ModelApi.MESSAGES && synonyms.contains(tier) ? synonyms : List.of(tier);
+    }
+
+    /** The tier, or else another word for it that has a price. */
+    String wordFor(ModelApi api, String tier) {
+        return knows(tier)
+                ? tier
+                : servedAs(api, tier).stream().filter(this::knows).findFirst().orElse(tier);
     }
 
     /** The first of the tiers that has its own prices decides. */

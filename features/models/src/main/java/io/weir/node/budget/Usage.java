@@ -102,6 +102,13 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
         return new Usage(steps, tiers, amount(usage.path("seconds")), others);
     }
 
+    /** With the words for its tiers that the price has. */
+    Usage inWordsOf(Price price, ModelApi api) {
+        Map<String, String> words = new LinkedHashMap<>(tiers);
+        words.replaceAll((field, tier) -> price.wordFor(api, tier));
+        return new Usage(steps, words, seconds, others);
+    }
+
     static boolean isUsual(String tier) {
         return USUAL_TIERS.contains(tier);
     }

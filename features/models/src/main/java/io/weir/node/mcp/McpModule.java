@@ -19,7 +19,6 @@ import java.util.Optional;
 
 /** The policy {@code mcp}. */
 public final class McpModule implements CoreModule {
-    private static final int MAX_WAITING = 256;
 
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -43,7 +42,7 @@ public final class McpModule implements CoreModule {
 
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
-        BoundedWork workers = gateway.workers(MAX_WAITING);
+        BoundedWork workers = gateway.bodyWorkers();
         filters.withRoute(
                 Stage.PROTECT,
                 McpPolicy.class,

@@ -32,7 +32,7 @@ public final class ModelBodies {
 
     public ModelBodies(int maxBytes, PolicyModule.Gateway gateway) {
         this.maxBytes = maxBytes;
-        workers = gateway.workers(1_000);
+        workers = gateway.bodyWorkers();
     }
 
     /** The field {@code max-body} of a policy. */

@@ -79,6 +79,12 @@ public record ModelsPolicy(
                 .filter(model -> !model.endsWith("*"));
     }
 
+    /** Its keys only choose a provider. */
+    @Override
+    public boolean countsForOthers() {
+        return false;
+    }
+
     @Override
     public List<RequestKey> requestKeys() {
         return plans.isEmpty() && consumers.isEmpty() ? List.of() : RequestKey.BY_CONSUMER;

@@ -460,7 +460,7 @@ class BudgetOnTheWireTest {
     }
 
     @Test
-    void namesTheLackOfCreditIfNoReservationCanBeStored() {
+    void saysThatNoReservationCouldBeStored() {
         ClusterState cutOff = (ClusterState) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterState.class},
@@ -476,7 +476,7 @@ class BudgetOnTheWireTest {
 
             assertThat(response.status()).isEqualTo(503);
             assertThat(response.body())
-                    .contains("undecided", "too little credit")
+                    .contains("undecided", "could not be reserved")
                     .doesNotContain("in time");
         }
     }

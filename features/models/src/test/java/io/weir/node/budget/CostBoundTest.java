@@ -3,6 +3,7 @@ package io.weir.node.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelRequest;
 import java.nio.charset.StandardCharsets;
@@ -243,5 +244,39 @@ class CostBoundTest {
         assertThat(bound(ModelApi.CHAT, "{'model':'m','max_tokens':99999999,'n':99999999}", highest)
                         .amount())
                 .isEqualTo(100_000_000_000_000_000L);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            GEMINI | 'contents':[]                                                  | 30
+            GEMINI | 'contents':[],'generationConfig':{'responseModalities':[]}     | 30
+            GEMINI | 'contents':[],'generationConfig':{'responseModalities':['TEXT']} | 2
+            CHAT   | 'model':'m'                                                    | 30
+            CHAT   | 'model':'m','modalities':['text']                              | 2
+            """)
+    void reservesTheDearestOutputThatTheRequestDoesNotRuleOut(ModelApi api, String fields, long rate) throws Exception {
+        Price price = Terms.price("input: 0, output: 2, image-output: 30, max-output: 1000");
+        assertThat(bound(api, "{" + fields + "}", price).amount()).isEqualTo(1_000 * rate);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CHAT, service_tier, fast, priority",
+        "CHAT, service_tier, priority, fast",
+        "GEMINI, serviceTier, PRIORITY, priority"
+    })
+    void aTierHasItsPriceUnderEachOfItsNames(ModelApi api, String field, String asked, String priced) throws Exception {
+        Price price = Terms.price("input: 0, output: 2, max-output: 1000, factors: { " + priced + ": 3 }");
+        String start = api.isGemini() ? "'contents':[]" : "'model':'m'";
+        CostBound bound = bound(api, "{" + start + ",'" + field + "':'" + asked + "'}", price);
+        assertThat(bound.unbounded()).isEmpty();
+        assertThat(bound.amount()).isEqualTo(6_000);
+
+        Usage usage = Usage.read(api, new ObjectMapper().createObjectNode().put(field, "priority"));
+        assertThat(usage.inWordsOf(price, api).tiers()).containsValue(priced);
     }
 }

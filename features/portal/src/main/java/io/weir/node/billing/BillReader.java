@@ -1,6 +1,7 @@
 package io.weir.node.billing;
 
 import io.weir.config.model.Consumer;
+import io.weir.node.auth.Revocations;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.events.BlockingLog;
@@ -33,6 +34,7 @@ final class BillReader {
     private final BlockingLog log;
     private final StoredConsumers stored;
     private final ConsumerKeys keys;
+    private final Revocations revocations;
     private final Ledger ledger;
     private final Tariff tariff;
     private final List<Tariff> corrected = new ArrayList<>();
@@ -43,7 +45,14 @@ final class BillReader {
      */
     record Block(Map<String, List<Bill.Line>> lines, String last) {}
 
-    BillReader(BlockingLog log, StoredConsumers stored, ConsumerKeys keys, Ledger ledger, YearMonth month) {
+    BillReader(
+            BlockingLog log,
+            StoredConsumers stored,
+            ConsumerKeys keys,
+            Revocations revocations,
+            Ledger ledger,
+            YearMonth month) {
+        this.revocations = revocations;
         this.log = log;
         this.stored = stored;
         this.keys = keys;
@@ -100,7 +109,14 @@ final class BillReader {
                     of.apply(key.substring(0, end)).count(month, key.substring(end + 1), PlanCounts.of(row.value()));
                 });
             } else {
-                names.read(table, "", (key, row) -> of.apply(key).recorded = Ledger.parse(row, Customer.class));
+                names.read(table, "", (key, row) -> {
+                    Customer contact = Ledger.parse(row, Customer.class);
+                    if (key.endsWith(Customer.SIGNED_UP)) {
+                        of.apply(key.substring(0, key.length() - Customer.SIGNED_UP.length())).signedUp = contact;
+                    } else {
+                        of.apply(key).recorded = contact;
+                    }
+                });
             }
         }
         for (Ledger.Head earlier : ledger.closed().subMap(first, tariff.month()).values()) {
@@ -119,10 +135,14 @@ final class BillReader {
     }
 
     private List<Bill.Line> linesOf(Facts facts) {
-        Charges charges = facts.current != null
-                ? new Charges(
-                        facts.current.completedBy(facts.recorded), Consumer.nameOf(facts.current.key()), facts.counts)
-                : new Charges(facts.recorded, keys.label(facts.recorded.key()), facts.counts);
+        Customer recorded = facts.recorded == null ? facts.signedUp : facts.recorded;
+        Customer customer = facts.current == null ? recorded : facts.current.completedBy(recorded);
+        String name = Consumer.nameOf(customer.key());
+        Charges charges = new Charges(
+                customer,
+                facts.current == null ? keys.label(customer.key()) : name,
+                facts.counts,
+                RevokedDays.sinceMillis(revocations.revokedAtMillis(Revocations.Kind.CONSUMER, name)));
         List<Bill.Line> lines = new ArrayList<>(charges.lines(tariff));
         for (Tariff closed : corrected) {
             lines.addAll(charges.corrections(
@@ -143,10 +163,13 @@ final class BillReader {
         @Nullable
         Customer current;
 
+        @Nullable
         Customer recorded;
 
+        Customer signedUp;
+
         Facts(String key) {
-            recorded = Customer.unknown(key);
+            signedUp = Customer.unknown(key);
         }
 
         void count(YearMonth month, String plan, PlanCounts counted) {

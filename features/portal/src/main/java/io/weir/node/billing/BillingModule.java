@@ -4,6 +4,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
+import io.weir.node.auth.Revocations;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.BackupRules;
@@ -30,7 +31,7 @@ public final class BillingModule implements NodeModule {
 
     @Override
     public void open(NodeContext node) {
-        node.get(ClusterBills.class).start(node.get(ConfigControl.class)::isCurrent);
+        node.get(ClusterBills.class).start(node.get(ConfigControl.class)::isCurrent, node.get(Revocations.class));
     }
 
     @Override
@@ -43,7 +44,7 @@ public final class BillingModule implements NodeModule {
         BillReports bills = admin.get(BillReports.class);
         admin.add(new BillResource(bills, admin.clock()));
         admin.status().addQuick(() -> findings(bills));
-        admin.changes().addWarnings(next -> repriced(admin.config().live().document(), next));
+        admin.changes().addWarnings(BillingModule::repriced);
     }
 
     /** A route that takes the keys of customers and is in no plan is easily overlooked among patterns and tags. */

@@ -21,7 +21,8 @@ import java.util.TreeSet;
  * @param label the consumer's name in reports
  * @param counts by month and plan
  */
-record Charges(Customer customer, String label, NavigableMap<YearMonth, Map<String, PlanCounts>> counts) {
+record Charges(
+        Customer customer, String label, NavigableMap<YearMonth, Map<String, PlanCounts>> counts, RevokedDays revoked) {
     private static final int ID_DIGITS = 24;
 
     /**
@@ -86,6 +87,7 @@ record Charges(Customer customer, String label, NavigableMap<YearMonth, Map<Stri
             any |= has || own.leftOn(day) > 0 || own.requestsOn(day) > 0 ? 1 << day : 0;
             has = hadBefore(has, own, day);
         }
+        any &= ~revoked.in(tariff.month(), counts(tariff.month(), RevokedDays.PLAN));
         return new Days(plan, any & tariff.offered().getOrDefault(plan, 0), atEnd);
     }
 

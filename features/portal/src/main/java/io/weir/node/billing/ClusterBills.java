@@ -2,6 +2,7 @@ package io.weir.node.billing;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Plan;
+import io.weir.node.auth.Revocations;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.consumers.ConsumerKeys;
@@ -12,6 +13,7 @@ import io.weir.node.events.ClusterEvents;
 import io.weir.node.events.LeaderLoop;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
+import io.weir.node.log.Rows;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
@@ -20,7 +22,9 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
 import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -58,6 +62,7 @@ final class ClusterBills implements BillReports {
     private final CountingNodes nodes;
     private final ClusterEvents events;
     private final LeaderLoop loop;
+    private volatile Revocations revocations = Revocations.NONE;
     private volatile String signal = "";
     private volatile BooleanSupplier isCurrent = () -> false;
     private CompletionStage<?> lastStatements = CompletableFuture.completedFuture(true);
@@ -85,9 +90,20 @@ final class ClusterBills implements BillReports {
     }
 
     /** @param runsLatest whether this node runs the configuration that its copy of the log has */
-    void start(BooleanSupplier runsLatest) {
+    void start(BooleanSupplier runsLatest, Revocations revoked) {
+        revocations = revoked;
+        revoked.onEnding(this::revokedDays);
         isCurrent = runsLatest;
         wake();
+    }
+
+    private List<Rows> revokedDays(String consumer, long sinceMillis, boolean renewed) {
+        LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
+        return inUse()
+                ? RevokedDays.sinceMillis(sinceMillis)
+                        .marks(keys.of(consumer), renewed ? today.plusDays(1) : today)
+                        .rows()
+                : List.of();
     }
 
     /** Makes the leading node look for a month to close. */
@@ -136,7 +152,7 @@ final class ClusterBills implements BillReports {
     }
 
     private BillReader reader(Ledger ledger, YearMonth month) {
-        return new BillReader(log, stored, keys, ledger, month);
+        return new BillReader(log, stored, keys, revocations, ledger, month);
     }
 
     private Optional<YearMonth> dueAt(Instant time) {

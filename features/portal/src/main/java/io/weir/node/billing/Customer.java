@@ -12,6 +12,9 @@ import io.weir.node.log.Row;
  * @param plan empty if it has none, or is disabled
  */
 record Customer(String key, String plan, String name, String email, String externalId) {
+    /** Part of the stored format: ends the key of a {@link #signUpRow}. */
+    static final String SIGNED_UP = "\0";
+
     static Customer of(Consumer consumer) {
         Contact contact = Contact.of(consumer);
         return new Customer(
@@ -33,6 +36,11 @@ record Customer(String key, String plan, String name, String email, String exter
     /** A customer of a portal that was deleted has the same key when it signs up again, but has lost its external id. */
     Customer completedBy(Customer deleted) {
         return externalId.isEmpty() ? new Customer(key, plan, name, email, deleted.externalId) : this;
+    }
+
+    /** Has the contact of a customer with a plan. It is apart from {@link #row}, so that the external id of a deleted one stays. */
+    Row signUpRow() {
+        return new Row(Ledger.key(ConsumerKeys.inRow(key) + SIGNED_UP), Ledger.json(withoutPlan()));
     }
 
     Row row() {

@@ -122,6 +122,9 @@ record PlanChanges(BlockingLog log, StoredConsumers stored, InstantSource clock)
             String known = same ? before.map(Customer::externalId).orElse("") : "";
             after.filter(next -> !next.externalId().equals(known))
                     .ifPresent(next -> contacts.add(next.withoutPlan().row()));
+            after.filter(next -> next.externalId().isEmpty() && !next.plan().isEmpty() && !after.equals(before))
+                    .filter(next -> !(next.name() + next.email()).isEmpty())
+                    .ifPresent(next -> contacts.add(next.signUpRow()));
         }
 
         List<Rows> rows() {

@@ -128,7 +128,7 @@ final class Accounts {
     }
 
     boolean isDisabled(Seat seat) {
-        return seat.account().consumer().disabled() || revocations.isRevoked(Revocations.Kind.CONSUMER, seat.name());
+        return revocations.lockOut(seat.name(), seat.account().consumer().disabled()) != null;
     }
 
     Seat enabled(Seat seat) {

@@ -15,8 +15,8 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.ClientAddress;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -141,7 +141,7 @@ final class PortalFilter implements Filter {
     private Outcome admit(FilterContext exchange, String path) {
         RequestHead head = exchange.head();
         Identity identity = exchange.identity();
-        boolean visitor = identity == null || identity.method().equals("anonymous");
+        boolean visitor = identity == null || identity.isAnonymous();
         Optional<Login> login = Optional.ofNullable(identity)
                 .flatMap(known ->
                         Login.of(known, oidc.map(Credential.Oidc::issuer).orElse(""), portal));
@@ -189,12 +189,10 @@ final class PortalFilter implements Filter {
         return value != null && value.regionMatches(true, 0, start, 0, start.length());
     }
 
-    /** A visitor counts by its address, in IPv6 by its /64. */
+    /** A visitor counts by its address. */
     private long take(FilterContext exchange, Optional<Login> login) {
-        byte[] address = exchange.head().clientAddress();
         return login.isEmpty()
-                ? services.visits.take(
-                        HexFormat.of().formatHex(address, 0, Math.min(8, address.length)), exchange.nowNanos())
+                ? services.visits.take(ClientAddress.key(exchange.head().clientAddress()), exchange.nowNanos())
                 : (isRead(exchange.head()) ? services.reads : services.changes)
                         .take(login.get().consumer(), exchange.nowNanos());
     }

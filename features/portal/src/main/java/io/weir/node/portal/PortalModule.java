@@ -13,6 +13,7 @@ import io.weir.node.audit.ClusterAudit;
 import io.weir.node.auth.Revocations;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -187,6 +188,8 @@ public final class PortalModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         admin.add(new SignUpResource(admin.get(ConsumerStore.class), admin.blocking()));
+        StoredConsumers stored = admin.get(StoredConsumers.class);
+        admin.changes().addWarnings((live, next) -> LostAccounts.warnings(live, next, stored));
         admin.add(new MemberResource(admin.get(ConsumerStore.class)));
     }
 }

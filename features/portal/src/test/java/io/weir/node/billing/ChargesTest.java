@@ -41,6 +41,7 @@ class ChargesTest {
             new TreeMap<>(Map.of(Instant.EPOCH, Tariff.PriceList.of(config("EUR", PLANS))));
     private PlanCounts.Additions counts = new PlanCounts.Additions();
     private String plan = "";
+    private RevokedDays revoked = RevokedDays.NONE;
 
     static GatewayConfig config(String currency, String plans) {
         return ConfigReader.read(
@@ -85,7 +86,7 @@ class ChargesTest {
                     (name, sum) -> byMonth.computeIfAbsent(PlanCounts.monthOf(rows.table()), any -> new TreeMap<>())
                             .put(name, PlanCounts.of(Row.counts(sum))));
         }
-        return new Charges(new Customer("acme", plan, "", "", ""), "acme", byMonth);
+        return new Charges(new Customer("acme", plan, "", "", ""), "acme", byMonth, revoked);
     }
 
     private List<Bill.Line> april() {
@@ -102,6 +103,19 @@ class ChargesTest {
                         line.fixed(),
                         line.usage(),
                         line.amount()));
+    }
+
+    @Test
+    void aRevokedCustomerPaysNoFeeUntilTheRevocationEnds() {
+        revoked = RevokedDays.sinceMillis(Instant.parse("2027-04-02T10:00:00Z").toEpochMilli());
+        RevokedDays ended = revoked;
+        change(APRIL.atDay(2), "gold");
+        assertThat(texts(april())).containsExactly("gold 1d 0/100 2.00+0.00=2.00");
+
+        revoked = RevokedDays.NONE;
+        counts = ended.marks("acme", APRIL.atDay(21));
+        counts.enter(APRIL.atDay(2), "acme", "gold");
+        assertThat(texts(april())).containsExactly("gold 11d 0/1100 22.00+0.00=22.00");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConsumerJson;
+import io.weir.node.auth.Revocations;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
@@ -145,7 +146,7 @@ class ClusterBillsTest {
                             .with(ClusterEvents.class, events),
                     counting,
                     clock);
-            bills.start(shared::caughtUp);
+            bills.start(shared::caughtUp, Revocations.NONE);
         }
 
         void store(String... lines) {
@@ -175,7 +176,7 @@ class ClusterBillsTest {
             exchange.consumer = ConsumerPlan.of(store.consumers().find(consumer).orElseThrow());
             exchange.upstreamStartNanos = forwarded ? 1 : 0;
             exchange.status = status;
-            exchange.units = units;
+            exchange.units = units == 0 ? -1 : units;
             usage.forLoop().accept(exchange);
             await(usage.flushAll());
         }

@@ -3,6 +3,7 @@ package io.weir.node.telemetry;
 import io.weir.node.state.InUse;
 import io.weir.node.telemetry.VersionCounters.CallerCounter;
 import io.weir.node.versions.TrafficService.VersionCallers;
+import io.weir.protocol.http.value.ClientAddress;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -168,7 +169,6 @@ final class VersionCallerTracker implements VersionCallers {
      * without storing personal addresses.
      */
     static final class ClientNetwork {
-        private static final int V4 = 4;
         private static final int V4_BYTES = 3;
         private static final int V6_BYTES = 6;
         private static final long V6 = 1L << 56;
@@ -177,10 +177,12 @@ final class VersionCallerTracker implements VersionCallers {
 
         /** The network as a number; does not allocate. */
         static long of(byte[] address) {
-            long network = address.length == V4 ? 0 : V6;
-            int count = address.length == V4 ? V4_BYTES : V6_BYTES;
+            boolean v4 = ClientAddress.isV4(address);
+            long network = v4 ? 0 : V6;
+            int start = ClientAddress.start(address);
+            int end = start + (v4 ? V4_BYTES : V6_BYTES);
             long bytes = 0;
-            for (int i = 0; i < count && i < address.length; i++) {
+            for (int i = start; i < end && i < address.length; i++) {
                 bytes = bytes << 8 | address[i] & 0xff;
             }
             return network | bytes;

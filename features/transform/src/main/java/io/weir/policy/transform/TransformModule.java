@@ -45,9 +45,8 @@ public final class TransformModule implements PolicyModule {
 
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
-        // Every projection needs a worker, however small its body. The node's budget for bodies bounds the memory of
-        // those that wait.
-        BoundedWork workers = gateway.workers(1_000);
+        // Every projection needs a worker, however small its body.
+        BoundedWork workers = gateway.bodyWorkers();
         Function<Transform, Filter> factory = policy ->
                 TransformFilter.of(policy, BodyEdits.of(policy).stream().toList(), workers);
         filters.perPolicy(Stage.TRANSFORM, Transform.class, factory);

@@ -1,9 +1,11 @@
 package io.weir.node.waf;
 
+import io.weir.config.parse.SecLang;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -15,6 +17,7 @@ final class PolicyRules {
 
     private static final int SCORE_REACHED = 949_110;
 
+    private static final Pattern WITHOUT_BODY = Pattern.compile("(?i)ctl:'?requestBodyAccess=off");
     private static final String BODY_DEFAULTS =
             """
             SecRequestBodyAccess On
@@ -78,8 +81,10 @@ final class PolicyRules {
                 .orElse(0);
         all.add(initialization, part("the policy's fields", variables(2_100_000_015, policy.tuning())));
         // Among parts, the engine keeps the first value of a setting. Within one it keeps the last, as authors expect.
-        String settings =
-                rules.stream().flatMap(part -> part.settings().stream()).collect(Collectors.joining("\n", "", "\n"));
+        String settings = rules.stream()
+                .flatMap(part -> part.settings().stream())
+                .filter(setting -> !RuleSet.isRequestBodyAccess(setting))
+                .collect(Collectors.joining("\n", "", "\n"));
         String defaults = policy.rules().contains(WafPolicy.CORE_RULE_SET) ? variables(2_100_000_014, FOR_APIS) : "";
         all.add(0, part("the settings for bodies", BODY_DEFAULTS + settings + FIRST + defaults));
         all.add(part("the built-in rules", LAST));
@@ -90,6 +95,16 @@ final class PolicyRules {
                         .collect(Collectors.joining("\n"))));
         all.removeIf(part -> part.text().isBlank());
         return RuleSet.of(all);
+    }
+
+    /** Empty unless the directives have the action {@code ctl:requestBodyAccess=Off}. */
+    static Optional<String> bodyExemption(String directives) {
+        return SecLang.directives(directives).stream()
+                .filter(directive -> WITHOUT_BODY.matcher(directive.text()).find())
+                .findFirst()
+                .map(any ->
+                        "ctl:requestBodyAccess=Off also skips all rules of phase 2, in which the Core Rule Set checks the query"
+                                + " and denies; give those paths a route whose policy has max-body: 0");
     }
 
     /** Exclusions that have no effect, or switch the Core Rule Set off. */

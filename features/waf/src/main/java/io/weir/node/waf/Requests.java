@@ -5,9 +5,9 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.support.ContentEncoding;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.ClientAddress;
 import io.weir.protocol.http.value.IpAddress;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -88,12 +88,9 @@ final class Requests {
                 .toList();
     }
 
-    /** The consumer, or else the address. IPv6 counts by /64. */
+    /** The consumer, or else the address. */
     static String client(CoreContext exchange) {
         ConsumerPlan consumer = exchange.consumer();
-        byte[] address = exchange.head().clientAddress();
-        return consumer == null
-                ? HexFormat.of().formatHex(address, 0, Math.min(8, address.length))
-                : "consumer " + consumer.name();
+        return consumer == null ? ClientAddress.key(exchange.head().clientAddress()) : "consumer " + consumer.key();
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RuleMatches;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
@@ -141,6 +142,7 @@ final class ResponseCheck implements ResponseTranslation {
 
     private void replace(Response to, Verdict verdict, Problem problem) {
         exchange.log().deniedBy(filter.policy.name());
+        exchange.log().blame(Blame.GATEWAY);
         if (exchange.log() instanceof ExchangeRecord record) {
             record.problemType = problem.type();
         }

@@ -25,6 +25,20 @@ record RuleSet(String id, List<Part> parts) {
         return parts.stream().flatMap(part -> part.rules().stream());
     }
 
+    /** False after {@code SecRequestBodyAccess Off}. The engine must not get that setting: it would skip all rules of phase 2. */
+    boolean readsRequestBodies() {
+        return parts.stream()
+                .flatMap(part -> part.settings().stream())
+                .filter(RuleSet::isRequestBodyAccess)
+                .reduce((earlier, later) -> later)
+                .filter(setting -> setting.toLowerCase(Locale.ROOT).contains("off"))
+                .isEmpty();
+    }
+
+    static boolean isRequestBodyAccess(String setting) {
+        return setting.strip().toLowerCase(Locale.ROOT).startsWith("secrequestbodyaccess");
+    }
+
     /**
      * @param message as it is written, so macros in it are not expanded
      * @param variables such as {@code ARGS|REQUEST_COOKIES}

@@ -29,6 +29,7 @@ final class WafFilter implements Filter {
 
     final WafPolicy policy;
     private final RuleSet rules;
+    private final boolean readsBodies;
     private final Firewall firewall;
     private final EnginePool pool;
 
@@ -36,6 +37,7 @@ final class WafFilter implements Filter {
     WafFilter(WafPolicy policy, RuleSet rules, Firewall firewall) {
         this.policy = policy;
         this.rules = rules;
+        readsBodies = policy.maxBody() > 0 && rules.readsRequestBodies();
         this.firewall = firewall;
         pool = firewall.pool();
         pool.prepare(policy, rules);
@@ -52,7 +54,7 @@ final class WafFilter implements Filter {
         if (DryRun.isReplay(exchange)) {
             return Outcome.CONTINUE; // a recorded request lacks the query, the body and most headers
         }
-        if (policy.maxBody() == 0 || exchange.isWebSocket() || exchange.body().length() == 0) {
+        if (!readsBodies || exchange.isWebSocket() || exchange.body().length() == 0) {
             return check(exchange, Message.NO_BODY, false);
         }
         String type = Objects.requireNonNullElse(exchange.head().header(CONTENT_TYPE), "")

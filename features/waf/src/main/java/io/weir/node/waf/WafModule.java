@@ -2,6 +2,7 @@ package io.weir.node.waf;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
@@ -76,6 +77,14 @@ public final class WafModule implements NodeModule {
     }
 
     @Override
+    public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
+        return policies(config).stream()
+                .flatMap(policy -> PolicyRules.bodyExemption(String.join("\n", policy.rules())).stream()
+                        .map(text -> "policy " + policy.name() + ": " + text))
+                .toList();
+    }
+
+    @Override
     public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
         return check(policies(configuration), files, EngineProcess.LIBRARY);
     }
@@ -91,6 +100,14 @@ public final class WafModule implements NodeModule {
                     try {
                         RuleSet all = rules.of(policy);
                         firewall.pool().prepare(policy.withOneWorker(), all);
+                        all.parts().stream()
+                                // The Core Rule Set 3 has it in exclusions that are switched off.
+                                .filter(part -> !part.text().contains("ver:'OWASP_CRS/")
+                                        && policy.rules().stream().noneMatch(inline -> inline.strip()
+                                                .equals(part.text().strip())))
+                                .flatMap(part -> PolicyRules.bodyExemption(part.text()).stream()
+                                        .map(text -> "policy " + policy.name() + ": " + part.name() + ": " + text))
+                                .forEach(warnings::add);
                         PolicyRules.doubtfulExclusions(policy, all)
                                 .forEach(text -> warnings.add("policy " + policy.name() + ": " + text));
                     } catch (RulesException | StagingException | InvalidPathException e) {

@@ -39,6 +39,7 @@ final class WafOnTheWireTest {
             partial oversize: partial, max-body: 1KiB
             inflated oversize: partial, max-body: 1KiB
             unread max-body: 0
+            no-access rules: [SecRequestBodyAccess Off, core-rule-set]
             paranoid paranoia: 4
             lenient threshold: 100
             by-id exclude: [{ rules: [942000-942999] }]
@@ -72,6 +73,7 @@ final class WafOnTheWireTest {
             GET /block/x/../y | 403
             GET /block/a%3F/.git/config | 403
             GET /block?q=a!b | 200
+            GET /no-access?q=ATTACK | 403
             GET /paranoid?q=a!b | 403
             GET /lenient?q=ATTACK | 200
             GET /by-id?q=ATTACK | 200
@@ -292,5 +294,12 @@ final class WafOnTheWireTest {
         assertThat(waf.get("/leaks", leak, "Accept-Encoding: gzip").problem()).isEqualTo("waf-denied");
         assertThat(waf.matches().outcome()).isEqualTo("response-denied");
         assertThat(waf.matches().attack()).isFalse();
+    }
+
+    @Test
+    void withoutAccessToBodiesTheyPassUnread() {
+        assertThat(post("/no-access", JSON, ATTACK).status()).isEqualTo(200);
+        assertThat(PolicyRules.bodyExemption("SecAction \"id:1,phase:1,pass,ctl:requestBodyAccess=Off\""))
+                .isPresent();
     }
 }

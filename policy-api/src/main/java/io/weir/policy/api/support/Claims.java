@@ -42,6 +42,23 @@ public final class Claims {
         return scalar(at(claims, name));
     }
 
+    /**
+     * The claims without an e-mail address that the issuer has not verified, since users can often type any address (OpenID Connect
+     * Core §5.7). Use them wherever a claim names somebody or gives rights.
+     *
+     * @param trustUnflagged whether an address counts if the issuer does not say whether it is verified
+     */
+    public static Map<String, Object> verified(Map<String, Object> claims, boolean trustUnflagged) {
+        Object flag = claims.get("email_verified");
+        if (!claims.containsKey("email")
+                || (flag == null ? trustUnflagged : scalar(flag).equals("true"))) {
+            return claims;
+        }
+        Map<String, Object> rest = new LinkedHashMap<>(claims);
+        rest.remove("email");
+        return rest;
+    }
+
     /** A string, boolean or number with the digits that it has in the token; empty for other values. */
     public static String scalar(@Nullable Object value) {
         if (value instanceof BigDecimal number

@@ -1,8 +1,8 @@
 // The shell: sign-in, navigation, theme and the live status.
 import { html, render, useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from './vendor/preact.js';
 import { link, useAddress } from './lib/address.js';
-import { get, signIn, useAction, useData, useSession, useStatus } from './lib/api.js';
-import { Badge, Empty, Failure, Heading, Select } from './lib/components.js';
+import { get, signIn, useAction, useData, useSession, useStatus, useWarnings } from './lib/api.js';
+import { Badge, Empty, Failure, Heading, Select, Warnings } from './lib/components.js';
 import { beginLogin, finishLogin, logOut } from './lib/login.js';
 import alerts from './pages/alerts.js';
 import audit from './pages/audit.js';
@@ -85,6 +85,8 @@ function Shell({ user, theme, setTheme }) {
   const { status, lost } = useStatus();
   const page = path ? (PAGES.find((one) => one.path === path) ?? NOT_FOUND) : PAGES[0];
   const problems = status?.problems.length ?? 0;
+  const [warnings, setWarnings] = useWarnings();
+  useEffect(() => setWarnings([]), [path]);
   const main = useRef();
   const [menu, setMenu] = useState(false);
   useEffect(() => {
@@ -110,6 +112,10 @@ function Shell({ user, theme, setTheme }) {
     </header>
     <main class="stack" tabindex="-1" ref=${main}>
       ${lost && html`<p class="notice critical" role="alert">The connection to the node is lost, and this page may be out of date. Reconnecting…</p>`}
+      ${warnings.length > 0 && html`<div class="stack" role="status">
+        <${Warnings} report=${{ warnings }} />
+        <div><button onClick=${() => setWarnings([])}>Dismiss</button></div>
+      </div>`}
       <${Page} key=${`${path}/${id}`} ...${{ page, id, query, status, user }} />
     </main>
     <footer>

@@ -931,7 +931,7 @@ public final class Exchange {
         }
         record.route = plan.name().equals(first.route().name()) ? first.route() : plan; // the same branch
         preparedRoute = traffic.preparedRoute(route());
-        context.identity = first.context.identity;
+        context.identifyAs(first.context);
         changes.copy(first.changes);
         client().beginBody(body, request.headers(), changes.refusedTrailers);
         progress.nextFilter = first.progress.nextFilter;

@@ -8,6 +8,7 @@ import io.weir.node.state.CallContext;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamPlan;
@@ -88,6 +89,9 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     private final Background background;
     private @Nullable UpstreamPlan target;
     private @Nullable String stuckTo;
+    private @Nullable AcceptedToken token;
+    private boolean forwardsToken;
+    private @Nullable String callerPlace;
     private final List<Object> attachments = new ArrayList<>(0);
     private final List<RecordObserver> recordObservers = new ArrayList<>(0);
     private @Nullable Runnable atEnd;
@@ -104,6 +108,8 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     void clear() {
         identity = null;
+        token = null;
+        callerPlace = null;
         denied = null;
         plugin = null;
         headListener = null;
@@ -143,6 +149,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         end();
         attachments.clear();
         recordObservers.clear();
+        token = null;
         failover = null;
     }
 
@@ -198,7 +205,9 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public boolean isRejected() {
         ResponseChanges.LocalResponse own = exchange.response.local;
-        return timesSent == 0 && (exchange.record.problemType != null || own != null && own.status() >= 400);
+        return timesSent == 0
+                && (exchange.record.problemType != null
+                        || own != null && (own.status() >= 400 || exchange.record.isTurnedAway()));
     }
 
     /** Whether another attempt could be the second that a backend gets, although that is forbidden. */
@@ -285,8 +294,38 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     @Override
     public void identify(Identity newIdentity) {
-        identity = newIdentity;
+        identity = callerPlace == null ? newIdentity : newIdentity.in(callerPlace);
         exchange.watchCredential(newIdentity.lifetime());
+    }
+
+    /** For a request that repeats another. */
+    void identifyAs(ExchangeContext first) {
+        identity = first.identity;
+        token = first.token;
+        forwardsToken = first.forwardsToken;
+    }
+
+    @Override
+    public void acceptToken(AcceptedToken accepted, boolean forwarded) {
+        if (token == null) {
+            token = accepted;
+            forwardsToken = forwarded;
+        }
+    }
+
+    @Override
+    public @Nullable String acceptedToken() {
+        return token == null ? null : token.readFrom(head());
+    }
+
+    @Override
+    public @Nullable String tokenForBackend() {
+        return token != null && (forwardsToken || targets().exchangeTokens()) ? acceptedToken() : null;
+    }
+
+    @Override
+    public FormerRoutes.@Nullable Former formerRoute() {
+        return loop.snapshots().formerRoutes.match(head(), loop.clock());
     }
 
     @Override
@@ -525,7 +564,8 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     }
 
     @Override
-    public void countAs(ConsumerPlan consumer) {
+    public void countAs(ConsumerPlan consumer, String place) {
+        callerPlace = place;
         exchange.record.countedAs = consumer;
     }
 

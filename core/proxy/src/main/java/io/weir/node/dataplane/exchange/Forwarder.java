@@ -495,6 +495,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         if (translated == null) {
             exchange.call.onResponseHead(head);
         }
+        exchange.record.upstreamCredentials = rules().plan.credentials() != null;
         CredentialsWriter.onResponse(
                 CredentialsWriter.of(rules().plan, exchange), head, exchange.call, exchange.record.upstreamStartNanos);
         if (attempts.shouldRetry(head, use.endpoint(), isReplayable())) {

@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
@@ -48,10 +49,22 @@ public final class TlsFailure {
         if (!alert.isEmpty()) {
             return "it refused the handshake: " + alert;
         }
-        if (find(failure, ClosedChannelException.class) != null || mentions(failure, "Connection reset", "closed")) {
+        if (find(failure, ClosedChannelException.class) != null || isOfSocket(failure) || mentions(failure, "closed")) {
             return "it closed the connection during the handshake";
         }
         return brief(failure);
+    }
+
+    /** Whether a read or write has failed. The text of that error follows the locale. */
+    private static boolean isOfSocket(Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
+            if (cause instanceof IOException && !(cause instanceof SSLException)) {
+                return true;
+            }
+            cause = cause.getCause();
+        }
+        return false;
     }
 
     private static <T extends Throwable> @Nullable T find(Throwable failure, Class<T> kind) {

@@ -21,6 +21,7 @@ import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Probes;
 import io.weir.protocol.http.ParsedResponse;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
@@ -139,8 +140,9 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     }
 
     private static String reason(Throwable cause) {
-        String message = String.valueOf(cause.getMessage());
-        return message.contains("refused") ? "connection refused" : "connection failed";
+        return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)
+                ? "connection refused"
+                : "connection failed";
     }
 
     @Override

@@ -39,6 +39,7 @@ public final class ClusterRevocations implements RevocationService {
         Lasting lasting = NodeScope.of(system).keep(Lasting.class, () -> follow(system));
         index = lasting.index();
         entries = lasting.entries();
+        entries.writeAlong(index::rowsWith);
         ExpiredEntries.of(system).watch(entries, index::expired);
     }
 

@@ -2,6 +2,8 @@ package io.weir.node.auth.revocation;
 
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.revocation.RevocationService.Revocation;
+import io.weir.node.log.Change;
+import io.weir.node.log.Rows;
 import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Instant;
@@ -25,6 +27,7 @@ final class RevocationIndex implements Revocations {
     /** What is cached for a credential depends on the stored consumers too. */
     volatile LongSupplier consumers = () -> 0;
 
+    private volatile Ending ending = (consumer, since, renewed) -> List.of();
     private final StalenessGuard freshness = new StalenessGuard();
 
     RevocationIndex() {
@@ -83,6 +86,20 @@ final class RevocationIndex implements Revocations {
                     one -> of(gone.kind()).put(key, one), () -> of(gone.kind()).remove(key));
             version.incrementAndGet();
         }
+    }
+
+    @Override
+    public void onEnding(Ending listener) {
+        ending = listener;
+    }
+
+    /** @param change of an entry, which this index does not have yet */
+    List<Rows> rowsWith(Change change) {
+        Revocation ended = byId.get(change.id());
+        return ended == null || ended.kind() != Kind.CONSUMER
+                ? List.of()
+                : ending.rows(
+                        key(ended), ended.at().toEpochMilli(), !change.text().isEmpty());
     }
 
     Optional<Revocation> find(String id) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -149,19 +150,24 @@ public final class AdminLogins {
                         new ProviderClient.Client(client.clientId(), OidcAdminRoles.file(file), provider.clientAuth()))
                 .map(confidential -> calls.post(endpoint, form, confidential, trust, TIMEOUT))
                 .orElseGet(() -> calls.postPublic(endpoint, form, client.clientId(), trust, TIMEOUT))
-                .handle(this::body);
+                .handle((reply, failure) -> body(
+                        "the token endpoint",
+                        "; check weir.admin.oidc.client-id and .client-secret-file",
+                        reply,
+                        failure));
     }
 
-    private Map<String, Object> body(HttpCalls.@Nullable Reply reply, @Nullable Throwable failure) {
+    private Map<String, Object> body(
+            String endpoint, String advice, HttpCalls.@Nullable Reply reply, @Nullable Throwable failure) {
         if (failure != null && ProviderClient.isRejection(failure)) {
             throw failed("The issuer has rejected the code or the client.");
         }
         Map<String, Object> body = reply == null || reply.status() != 200 ? null : StrictJson.object(reply.body());
         if (body == null) {
-            LOG.warn(
-                    "a login to the dashboard at {} failed: {}; check weir.admin.oidc.client-id and .client-secret-file",
-                    oidc.issuer(),
-                    failure == null ? "a response is not 200 with a JSON object" : KeySource.reason(failure));
+            String cause = reply == null
+                    ? "failed: " + KeySource.reason(Objects.requireNonNull(failure))
+                    : "returned " + (reply.status() == 200 ? "no JSON object" : reply.status());
+            LOG.warn("a login to the dashboard at {} failed, because {} {}{}", oidc.issuer(), endpoint, cause, advice);
             throw unavailable();
         }
         return body;
@@ -177,7 +183,7 @@ public final class AdminLogins {
         return verified.thenApply(outcome -> {
             if (outcome instanceof Outcome.Good good
                     && CodeExchange.isOfLogin(good.token().claims(), client.clientId(), nonce)) {
-                return good.token().claims();
+                return Claims.verified(good.token().claims(), oidc.trustsEmail());
             }
             throw outcome instanceof Outcome.Unknown ? unavailable() : failed("The ID token is not valid for it.");
         });
@@ -192,20 +198,27 @@ public final class AdminLogins {
             return CompletableFuture.completedFuture(claims);
         }
         HttpCalls.Call call = UserInfo.request(provider.userInfo().get(), accessToken, TIMEOUT);
-        return calls.send(call, trust).handle(this::body).thenApply(info -> {
-            if (!Claims.text(claims, "sub").equals(info.get("sub"))) {
-                throw failed("The UserInfo endpoint describes another user.");
-            }
-            Map<String, Object> all = new HashMap<>(info);
-            all.putAll(claims);
-            return all;
-        });
+        return calls.send(call, trust)
+                .handle((reply, failure) -> body(
+                        "the UserInfo endpoint",
+                        "; it must accept the access token, and not sign its response",
+                        reply,
+                        failure))
+                .thenApply(info -> {
+                    if (!Claims.text(claims, "sub").equals(info.get("sub"))) {
+                        throw failed("The UserInfo endpoint describes another user.");
+                    }
+                    Map<String, Object> all = new HashMap<>(Claims.verified(info, oidc.trustsEmail()));
+                    all.putAll(claims);
+                    return all;
+                });
     }
 
     private LoginReports.Session begin(Map<String, Object> claims, String logoutUrl, AuditEventBuilder audit) {
         String name = Claims.text(claims, oidc.nameClaim());
         if (!OidcAdminRoles.isName(name)) {
-            throw failed("The issuer sends no usable claim " + oidc.nameClaim() + " (weir.admin.oidc.name-claim).");
+            throw failed("The issuer sends no usable claim " + oidc.nameClaim() + " (weir.admin.oidc.name-claim)."
+                    + emailAdvice(oidc.nameClaim()));
         }
         audit.loginOf(name);
         AdminSessions.Session session = sessions.begin(name, Claims.values(claims, oidc.roleClaim()))
@@ -214,9 +227,15 @@ public final class AdminLogins {
                         "role-needed",
                         "Access denied",
                         name + " has no role here: no value of the claim " + oidc.roleClaim()
-                                + " is listed in weir.admin.oidc."));
+                                + " is listed in weir.admin.oidc." + emailAdvice(oidc.roleClaim())));
         audit.changed(List.of(session + ": begun"));
         return new LoginReports.Session(session.token(), session.expires().toString(), logoutUrl);
+    }
+
+    private static String emailAdvice(String claim) {
+        return claim.equals("email")
+                ? " An address counts only with email_verified; see weir.admin.oidc.trust-email."
+                : "";
     }
 
     /** An ID token that the admin API would accept stays out of the URL, because it would outlast the logout. */

@@ -32,15 +32,15 @@ public final class OidcAdminRoles implements AdminIssuer {
 
     private final TokenValidator judge;
     private final RoleClaims roles;
-    private final String nameClaim;
+    private final NodeSettings.AdminOidc oidc;
     private final Revocations revocations;
     private final Executor executor;
 
     private OidcAdminRoles(
-            TokenValidator judge, RoleClaims roles, String nameClaim, Revocations revocations, Executor executor) {
+            TokenValidator judge, NodeSettings.AdminOidc oidc, Revocations revocations, Executor executor) {
         this.judge = judge;
-        this.roles = roles;
-        this.nameClaim = nameClaim;
+        roles = roles(oidc);
+        this.oidc = oidc;
         this.revocations = revocations;
         this.executor = executor;
     }
@@ -55,8 +55,7 @@ public final class OidcAdminRoles implements AdminIssuer {
             NodeSettings.AdminOidc oidc, IdentityProviders providers, Revocations revocations, Executor executor) {
         return oidc.audience().isEmpty()
                 ? NONE
-                : new OidcAdminRoles(
-                        providers.validator(credential(oidc)), roles(oidc), oidc.nameClaim(), revocations, executor);
+                : new OidcAdminRoles(providers.validator(credential(oidc)), oidc, revocations, executor);
     }
 
     static RoleClaims roles(NodeSettings.AdminOidc oidc) {
@@ -114,8 +113,8 @@ public final class OidcAdminRoles implements AdminIssuer {
     }
 
     private Result holder(VerifiedToken token) {
-        Map<String, Object> claims = token.claims();
-        String name = Claims.text(claims, nameClaim);
+        Map<String, Object> claims = Claims.verified(token.claims(), oidc.trustsEmail());
+        String name = Claims.text(claims, oidc.nameClaim());
         String id = Claims.text(claims, "jti");
         boolean revoked = !id.isEmpty() && revocations.isRevoked(Revocations.Kind.TOKEN, id);
         if (revoked || !isName(name)) {

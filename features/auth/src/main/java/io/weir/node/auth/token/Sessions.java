@@ -330,6 +330,9 @@ public final class Sessions {
                 }
             });
             policy.claims().forEach(name -> keep(kept, claims, name));
+            if (kept.containsKey("email") && !Claims.verified(claims, true).containsKey("email")) {
+                keep(kept, claims, "email_verified");
+            }
             policy.mapping()
                     .groups()
                     .filter(name -> Claims.isIncomplete(claims, name) && !Claims.isIncomplete(kept, name))

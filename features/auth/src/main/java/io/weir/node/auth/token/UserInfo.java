@@ -88,6 +88,8 @@ final class UserInfo {
             Object value = Claims.at(fetched, name);
             if (value != null && Claims.at(idToken, name) == null && !verifiesAnother(name, idToken, fetched)) {
                 all.put(name, value);
+                // Without its flag, an address that is not verified would count as verified.
+                all.compute(name + VERIFIED, (flag, ofIdToken) -> fetched.get(flag));
             }
         }
         return all;

@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,10 @@ class AdminLoginsTest {
     private final AdminClient admin = open(node);
 
     private AdminClient open(FakeNode on) {
+        return open(on, true);
+    }
+
+    private AdminClient open(FakeNode on, boolean trustsEmail) {
         TokenClock clock = new TokenClock() {
             @Override
             public long nanos() {
@@ -65,6 +70,7 @@ class AdminLoginsTest {
                 Optional.empty(),
                 "email",
                 "roles",
+                trustsEmail,
                 new NodeSettings.AdminClients(List.of(), List.of("staff"), List.of("root")),
                 Optional.of(new NodeSettings.AdminLogin(
                         TestIssuer.CLIENT, Optional.of(Path.of("secret")), List.of("email"), Duration.ofHours(8))));
@@ -171,6 +177,17 @@ class AdminLoginsTest {
         });
 
         assertThat(finish(visitIssuer())).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, 200", "false, true, 401", "false, false, 401", ", true, 200", ", false, 401"})
+    void anAddressNamesAUserOnlyIfItIsVerified(@Nullable Boolean verified, boolean trustsEmail, int status)
+            throws Exception {
+        issuer.logins().profile(verified == null ? Map.of() : Map.of("email_verified", verified));
+        try (AdminClient other = open(new FakeNode(), trustsEmail)) {
+            assertThat(other.send(post(other, SESSION, visitIssuer())).statusCode())
+                    .isEqualTo(status);
+        }
     }
 
     @Test

@@ -358,5 +358,8 @@ class RefreshedSessionsTest {
                 .isEqualTo(idToken);
         assertThat(UserInfo.merge(Map.of("sub", "a"), fetched, List.of("email", "email_verified")))
                 .containsOnlyKeys("sub", "email", "email_verified");
+        Map<String, Object> unverified = Map.of("sub", "a", "email", "boss@example.com", "email_verified", false);
+        assertThat(UserInfo.merge(Map.of("sub", "a", "email_verified", true), unverified, List.of("email")))
+                .isEqualTo(unverified);
     }
 }

@@ -3,6 +3,7 @@ package io.weir.node.bans.decide;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -11,9 +12,23 @@ import java.util.stream.Collectors;
  * @param times 1 for a first ban, and one more for each repetition
  * @param by the admin who added it; empty if the policy did
  * @param shadow whether it is only reported
+ * @param routes where its last strikes came from. Version 2 of the format adds them; an entry of version 1 has none
  */
 public record Ban(
-        BanKey key, long since, long until, long forgetAt, int times, String reason, String by, boolean shadow) {
+        BanKey key,
+        long since,
+        long until,
+        long forgetAt,
+        int times,
+        String reason,
+        String by,
+        boolean shadow,
+        List<String> routes) {
+
+    public Ban {
+        routes = Objects.requireNonNullElse(routes, List.of());
+    }
+
     public boolean holdsAt(long now) {
         return now < until;
     }

@@ -1,6 +1,7 @@
 package io.weir.node.bans.decide;
 
 import io.weir.protocol.hash.Rendezvous;
+import io.weir.protocol.http.value.ClientAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -73,7 +74,7 @@ public final class BanTable {
 
     /** The last ban that covers the address, or null. It may have ended. */
     public @Nullable Ban ofAddress(String policy, boolean withShadow, byte[] address) {
-        boolean v4 = Prefix.isV4(address);
+        boolean v4 = ClientAddress.isV4(address);
         Ban last = null;
         for (long lengths = (v4 ? v4Lengths : v6Lengths).get(); lengths != 0; lengths &= lengths - 1) {
             int bits = Long.numberOfTrailingZeros(lengths) + 1;

@@ -1,5 +1,6 @@
 package io.weir.node.bans.decide;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** When a policy bans, and for how long. They are sent with the strikes, so that the counting node needs no configuration. */
@@ -11,10 +12,10 @@ public record BanTerms(
     }
 
     /** Each repetition doubles the duration. */
-    public Ban next(BanKey key, @Nullable Ban last, String reason, long now) {
+    public Ban next(BanKey key, @Nullable Ban last, String reason, List<String> routes, long now) {
         int times = last == null || now >= last.forgetAt() || isTrial(last) ? 1 : last.times() + 1;
         long until = now + (long) Math.min((double) maxMillis, Math.scalb((double) forMillis, times - 1));
-        return new Ban(key, now, until, until + forgetMillis, times, reason, "", shadow);
+        return new Ban(key, now, until, until + forgetMillis, times, reason, "", shadow, routes);
     }
 
     /** What was only reported has no consequences once the policy is enforced. */

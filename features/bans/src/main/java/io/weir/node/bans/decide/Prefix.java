@@ -1,19 +1,16 @@
 package io.weir.node.bans.decide;
 
+import io.weir.protocol.http.value.ClientAddress;
 import io.weir.protocol.http.value.IpAddress;
 import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
- * A network that can be banned. The smallest is an IPv4 address, or the /64 that one IPv6 client controls.
+ * A network that can be banned. The smallest is one {@link ClientAddress}.
  *
  * @param value the first 64 bits, with zeros after {@code bits}
  */
 public record Prefix(boolean v4, long value, int bits) {
-    /** {@code 64:ff9b::/96}, behind which a translator puts all its IPv4 clients (RFC 6052). */
-    private static final long TRANSLATED = 0x0064_ff9b_0000_0000L;
-
-    private static final long MAPPED = 0xffffL << 32;
 
     public Prefix {
         value &= mask(bits);
@@ -21,7 +18,7 @@ public record Prefix(boolean v4, long value, int bits) {
 
     /** @param address 4 or 16 bytes */
     public static Prefix of(byte[] address) {
-        boolean v4 = isV4(address);
+        boolean v4 = ClientAddress.isV4(address);
         return new Prefix(v4, valueOf(address), v4 ? 32 : 64);
     }
 
@@ -44,16 +41,9 @@ public record Prefix(boolean v4, long value, int bits) {
                 : Optional.of(new Prefix(smallest.v4, smallest.value, Math.min(bits, smallest.bits)));
     }
 
-    static boolean isV4(byte[] address) {
-        if (address.length == 4) {
-            return true;
-        }
-        long high = read(address, 0, 8);
-        return high == 0 && read(address, 8, 4) == MAPPED || high == TRANSLATED && read(address, 8, 4) == 0;
-    }
-
     static long valueOf(byte[] address) {
-        return isV4(address) ? read(address, address.length - 4, 4) : read(address, 0, 8);
+        int start = ClientAddress.start(address);
+        return read(address, start, ClientAddress.end(address) - start);
     }
 
     /** The bytes fill the result from its highest bit. */

@@ -2,22 +2,42 @@ package io.weir.node.bans.decide;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The recent strikes of each key, in a sliding window. If there are too many, the keys that were quiet longest are dropped. Not thread-safe. */
 public final class StrikeCounts {
+    /** How many routes are remembered for a key. */
+    private static final int MAX_ROUTES = 4;
+
+    private static final Count NONE = new Count(new long[0], List.of());
+
     private final int maxKeys;
     private final int maxStrikes;
-
-    /** By the id of the key, in the order of use: when each strike leaves its window, ascending. */
-    private final Map<String, long[]> expiries = new LinkedHashMap<>();
+    /** By the id of the key, in the order of use. */
+    private final Map<String, Count> counts = new LinkedHashMap<>();
 
     private int strikes;
+
+    /** @param expiries when each strike leaves its window, ascending */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Count(long[] expiries, List<String> routes) {}
 
     public StrikeCounts(int maxKeys, int maxStrikes) {
         this.maxKeys = maxKeys;
         this.maxStrikes = maxStrikes;
+    }
+
+    /** The routes of later strikes, and then as many of the earlier ones as are remembered. */
+    public static List<String> merge(List<String> earlier, List<String> later) {
+        return earlier.equals(later)
+                ? later
+                : Stream.concat(later.stream(), earlier.stream())
+                        .distinct()
+                        .limit(MAX_ROUTES)
+                        .toList();
     }
 
     /**
@@ -25,8 +45,9 @@ public final class StrikeCounts {
      *
      * @param time of the strikes, by the clock of another node
      */
-    public boolean add(String id, BanTerms terms, int count, long time, long now) {
-        long[] before = take(id);
+    public boolean add(String id, BanTerms terms, int count, List<String> routes, long time, long now) {
+        Count known = take(id);
+        long[] before = known.expiries;
         long[] all = Arrays.copyOf(before, before.length + Math.min(count, terms.after()));
         Arrays.fill(all, before.length, all.length, Math.min(time, now) + terms.withinMillis());
         Arrays.sort(all);
@@ -35,32 +56,46 @@ public final class StrikeCounts {
             first++;
         }
         if (first < all.length) {
-            expiries.put(id, first == 0 ? all : Arrays.copyOfRange(all, first, all.length));
-            strikes += all.length - first;
+            long[] kept = first == 0 ? all : Arrays.copyOfRange(all, first, all.length);
+            counts.put(id, new Count(kept, merge(known.routes, routes)));
+            strikes += kept.length;
         }
-        while (expiries.size() > maxKeys || strikes > maxStrikes) {
-            forget(expiries.keySet().iterator().next());
+        while (counts.size() > maxKeys || strikes > maxStrikes) {
+            forget(counts.keySet().iterator().next());
         }
         return all.length - first == terms.after();
+    }
+
+    /** Where the last strikes of the key came from. */
+    public List<String> routes(String id) {
+        return counts.getOrDefault(id, NONE).routes;
     }
 
     public void forget(String id) {
         take(id);
     }
 
-    private long[] take(String id) {
-        long[] times = Objects.requireNonNullElse(expiries.remove(id), new long[0]);
-        strikes -= times.length;
-        return times;
+    /** The ids of the keys whose {@link #routes} meet the condition. */
+    public List<String> withRoutes(Predicate<List<String>> condition) {
+        return counts.keySet().stream().filter(id -> condition.test(routes(id))).toList();
+    }
+
+    private Count take(String id) {
+        Count count = counts.getOrDefault(id, NONE);
+        counts.remove(id);
+        strikes -= count.expiries.length;
+        return count;
     }
 
     /** Drops the keys whose strikes have all left their window. */
     public void expire(long now) {
-        expiries.values().removeIf(times -> times[times.length - 1] <= now);
-        strikes = expiries.values().stream().mapToInt(times -> times.length).sum();
+        counts.values().removeIf(count -> count.expiries[count.expiries.length - 1] <= now);
+        strikes = counts.values().stream()
+                .mapToInt(count -> count.expiries.length)
+                .sum();
     }
 
     public int keys() {
-        return expiries.size();
+        return counts.size();
     }
 }

@@ -49,7 +49,9 @@ class BanTableTest {
                                 List.of(8, 31, 32, host.bits()).get(random.nextInt(4))));
                 table.set(
                         key.id(),
-                        random.nextBoolean() ? null : new Ban(key, 0, step, step, 1, "", "", random.nextInt(4) == 0));
+                        random.nextBoolean()
+                                ? null
+                                : new Ban(key, 0, step, step, 1, "", "", random.nextInt(4) == 0, List.of()));
                 byte[] client = address(random);
                 assertThat(Optional.ofNullable(table.ofAddress("p", false, client)))
                         .isEqualTo(table.all()
@@ -74,7 +76,7 @@ class BanTableTest {
     void theSameSubjectOfAnotherIssuerIsNotBanned() {
         BanTable table = new BanTable(1);
         for (BanKey key : List.of(new BanKey("p", true, "one", "a"), new BanKey("p", true, "two", ""))) {
-            table.set(key.id(), new Ban(key, 0, 1, 1, 1, "", "", false));
+            table.set(key.id(), new Ban(key, 0, 1, 1, 1, "", "", false, List.of()));
         }
         assertThat(table.ofConsumer("p", false, "one", "a")).isNotNull();
         assertThat(table.ofConsumer("p", false, "one", "b")).isNull();

@@ -15,7 +15,8 @@ public final class Storability {
         SET_COOKIE("set-cookie"),
         VARY_ANYTHING("vary"),
         USELESS("no-freshness"),
-        TOO_LARGE("too-large");
+        TOO_LARGE("too-large"),
+        STREAM("stream");
 
         private final String word;
 

@@ -81,6 +81,7 @@ public final class JsonScanner {
     private final Place root;
     private final Map<String, Place> byPointer;
     private final double[] highestByPlace;
+    private boolean hasNumber;
     private final Deque<Level> levels = new ArrayDeque<>();
     private final StringBuilder number = new StringBuilder();
     private final StringBuilder name = new StringBuilder();
@@ -129,6 +130,11 @@ public final class JsonScanner {
             highest = Math.max(highest, highestByPlace[Objects.requireNonNull(byPointer.get(pointers.get(i))).index]);
         }
         return highest;
+    }
+
+    /** Whether any pointer has led to a number from 0. */
+    public boolean hasNumber() {
+        return hasNumber;
     }
 
     /** How many bytes of JSON it has read. Comments and other lines of events are none. */
@@ -273,8 +279,9 @@ public final class JsonScanner {
     private void endNumber() {
         if (next != null && !number.isEmpty()) {
             try {
-                highestByPlace[next.index] =
-                        Math.max(highestByPlace[next.index], Double.parseDouble(number.toString()));
+                double value = Double.parseDouble(number.toString());
+                highestByPlace[next.index] = Math.max(highestByPlace[next.index], value);
+                hasNumber = hasNumber || value >= 0 && byPointer.containsValue(next);
             } catch (NumberFormatException malformed) {
                 // no cost
             }

@@ -11,6 +11,7 @@ const RECONNECT_MILLIS = 1000;
 const MAX_SILENCE_MILLIS = 15000;
 
 let onSession = () => {};
+let onWarnings = () => {};
 
 /** Unsent edits of the configuration, by part. They outlast a change of page, but not the session. */
 export const drafts = new Map();
@@ -47,10 +48,24 @@ export async function request(path, { query, headers, token = sessionStorage.get
 
 export const get = async (path, query) => (await request(path, { query })).json();
 
-export async function send(method, path, { json, ...options } = {}) {
+/** The warnings of a change appear above the page, unless the caller `showsWarnings` itself or it is a dry run. */
+export async function send(method, path, { json, showsWarnings, ...options } = {}) {
   const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
   const content = json && { body: JSON.stringify(json), headers: { ...options.headers, 'Content-Type': type } };
-  return (await request(path, { method, ...options, ...content })).json();
+  const response = await request(path, { method, ...options, ...content });
+  const result = await response.json();
+  const warnings = [response.headers.get('Weir-Warning'), ...(result?.warnings ?? [])].filter(Boolean);
+  if (warnings.length && !showsWarnings && !options.query?.['dry-run']) onWarnings(warnings);
+  return result;
+}
+
+/** [warnings, setWarnings]: those of the last change that had any. */
+export function useWarnings() {
+  const state = useState([]);
+  useLayoutEffect(() => {
+    [, onWarnings] = state;
+  }, []);
+  return state;
 }
 
 export const download = async (name, path, query) => save(name, await (await request(path, { query })).blob());

@@ -25,6 +25,9 @@ async function newKey() {
   return { secret, sha256: hex(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret))) };
 }
 
+/** A change of a stored consumer has no dry run. */
+const checkPlan = async (plan) => ({ unknownNames: plan ? (await get('access', { plan })).unknown : [] });
+
 /**
  * `prepare(fields)` gives { json, secret }. A change whose dry run raises doubts has to be submitted again. Without `consumer`,
  * it creates the one that the field `name` names, in the configuration unless `stored`.
@@ -38,7 +41,7 @@ export function Change({ title, button, consumer, stored = consumer?.stored, pre
     const change = (query) => (consumer
       ? send('PATCH', target, { query, json, headers: { 'If-Match': consumer.etag } })
       : send('PUT', target, { query, json, headers: { 'If-None-Match': '*' } }));
-    const { unknownNames = [], restoredAccess = [] } = stored ? {} : await change({ 'dry-run': true });
+    const { unknownNames = [], restoredAccess = [] } = stored ? await checkPlan(json.plan) : await change({ 'dry-run': true });
     const found = [...unknownNames, ...restoredAccess.map((action) => `this will ${action}`)];
     setDoubts(found);
     if (found.some((text) => !doubts.includes(text))) return;

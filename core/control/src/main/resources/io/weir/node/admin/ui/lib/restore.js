@@ -9,7 +9,7 @@ const MAX_NAMES = 100;
 
 /** Each line is an object with one field. */
 const is = (kind, line) => line.startsWith(`{"${kind}":`);
-const post = (target, lines, query) => send('POST', target, { query, body: lines.join('\n'), headers: { 'Content-Type': 'application/x-ndjson' } });
+const post = (target, lines, query) => send('POST', target, { query, showsWarnings: true, body: lines.join('\n'), headers: { 'Content-Type': 'application/x-ndjson' } });
 
 /** { head, state }: the description of a backup, and its lines other than rows and usage. */
 export async function outline(packed) {

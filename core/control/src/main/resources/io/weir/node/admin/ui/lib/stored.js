@@ -93,7 +93,7 @@ export function DeleteConsumer({ consumer, onClose }) {
 /** Moves all configured consumers, or one. */
 export function MoveConsumers({ consumer, onClose }) {
   const [report, setReport] = useState();
-  const move = () => send('POST', 'config/move-consumers', { query: { name: consumer?.name } }).then(setReport);
+  const move = () => send('POST', 'config/move-consumers', { query: { name: consumer?.name }, showsWarnings: true }).then(setReport);
   return html`<${Dialog} title="Move ${consumer?.name ?? 'all consumers'} out of the configuration" onClose=${onClose}>${report
     ? html`<p class="notice ${report.staying ? 'plain' : 'good'}" role="status">${format.count(report.moved)} moved, ${format.count(report.staying)} stay in the configuration.</p><${Warnings} report=${report} />`
     : html`<${Form} button="Move" onSubmit=${move}>

@@ -22,12 +22,12 @@ async function textOf(file, encoding) {
   }
 }
 
-const post = (body, merge, headers) => send('POST', 'consumers', { body, query: { merge }, headers: { 'Content-Type': 'application/x-ndjson', ...headers } });
+const post = (body, merge, headers) => send('POST', 'consumers', { body, query: { merge }, showsWarnings: true, headers: { 'Content-Type': 'application/x-ndjson', ...headers } });
 
 /** Rejected rows are sent too, so that no other row removes a key that they have. */
 async function importCsv(body, fields) {
   const query = { 'allow-short-keys': 'short' in fields, 'skip-columns': fields.skip.trim() || null };
-  const { lines, warnings } = await send('POST', 'consumers-from-csv', { body, query, headers: { 'Content-Type': 'text/csv' } });
+  const { lines, warnings } = await send('POST', 'consumers-from-csv', { body, query, showsWarnings: true, headers: { 'Content-Type': 'text/csv' } });
   const report = await post(lines.map(({ json, cause }) => (cause ? `{"rejected":${json}}` : json)).join('\n'), true, { 'Weir-Import': 'last, text' });
   report.errors.forEach(({ line, cause }) => (lines[line - 1].cause ||= cause));
   const errors = lines.filter(({ cause }) => cause);

@@ -13,6 +13,7 @@ const clientOf = (text) => ({ [/^(\d+(\.\d+){3}|[\da-f]*:[\da-f]*:[\da-f:.]*)(\/
 
 function Add({ policies, onDone, onClose }) {
   const submit = ({ kind, client, policy, duration, reason }) => send('POST', 'bans', {
+    showsWarnings: true,
     json: { [kind]: client.trim(), ...(policy !== ALL && { policy }), ...(duration && { for: duration.trim() }), ...(reason && { reason }) },
   }).then(onDone).then(onClose);
   return html`<${Dialog} title="Ban a client" onClose=${onClose}>

@@ -27,6 +27,7 @@ function PartEditor({ name, live: { Editor, schema, ...live }, writable, onAppli
   });
   const type = /^\s*{/.test(draft?.text) ? 'application/json' : 'application/yaml';
   const put = (query, headers) => send('PUT', path`config/parts/${name}`, {
+    showsWarnings: true,
     query,
     body: draft.text,
     headers: { ...headers, 'Content-Type': type, ...(base.etag && { 'If-Match': base.etag }) },

@@ -1,0 +1,79 @@
+package io.weir.config.access;
+
+import io.weir.config.model.Api;
+import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.Route;
+import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Template;
+import java.util.Optional;
+
+/**
+ * The paths that the backend of a route can get, after its adaptation, its {@code path-rewrite} and its {@code rewrite} policies.
+ *
+ * @param pattern as in {@code match.path}. It may have more paths than that
+ */
+record BackendPaths(RouteDescription route, String pattern) {
+
+    /** Empty if the gateway or a table chooses a part of the path, so that nothing is known about it. */
+    static Optional<BackendPaths> of(RouteDescription route) {
+        Optional<Template> template = route.allPolicies().stream()
+                .flatMap(policy -> policy instanceof RewritePolicy rewrite
+                        ? rewrite.request().path().stream()
+                        : Optional.<Template>empty().stream())
+                .reduce((earlier, later) -> later);
+        return (template.isPresent() ? filled(template.get(), route) : Optional.of(rewritten(route)))
+                .map(pattern -> new BackendPaths(route, pattern));
+    }
+
+    private static String rewritten(RouteDescription route) {
+        Route.Match match = route.version()
+                .filter(version -> version.api().versioning().by() == Api.By.PATH)
+                .map(version -> version.api().matchOf(version.backend()))
+                .orElse(route.match());
+        String path = RoutePaths.pattern(match);
+        return route.version()
+                .map(version -> version.backend().rewrite())
+                .orElseGet(() -> route.route().flatMap(Route::rewrite))
+                .filter(rewrite -> path.startsWith(rewrite.barePrefix() + "/"))
+                .map(rewrite -> rewrite.bareReplacement()
+                        + path.substring(rewrite.barePrefix().length()))
+                .orElse(path);
+    }
+
+    private static Optional<String> filled(Template template, RouteDescription route) {
+        StringBuilder pattern = new StringBuilder();
+        for (Template.Part part : template.parts()) {
+            if (part instanceof Template.Text text) {
+                pattern.append(text.text());
+                continue;
+            }
+            switch (((Template.Filled) part).variable().kind()) {
+                case PATH, QUERY, REQUEST_HEADER -> pattern.append("{}");
+                case PATH_REST, MATCH -> {
+                    return Optional.of(pattern.substring(0, pattern.lastIndexOf("/") + 1) + RoutePaths.REST);
+                }
+                case REQUEST_PATH -> {
+                    return Optional.of((pattern + RoutePaths.pattern(route.match())).replace("//", "/"));
+                }
+                default -> {
+                    return Optional.empty();
+                }
+            }
+        }
+        return Optional.of(pattern.toString());
+    }
+
+    /** The prefix that clients send, with a slash at its end. */
+    String sent() {
+        return RoutePaths.prefix(route.match());
+    }
+
+    /** The prefix that the backend gets, with a slash at its end. */
+    String received() {
+        return RoutePaths.prefix(pattern);
+    }
+
+    boolean isMapped() {
+        return !pattern.equals(RoutePaths.pattern(route.match()));
+    }
+}

@@ -1,0 +1,357 @@
+package io.weir.node.combinations;
+
+import static io.weir.node.combinations.CallerGateway.basic;
+import static io.weir.node.combinations.CallerGateway.sentBy;
+import static io.weir.node.combinations.Gateway.json;
+import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.testkit.EmbeddedCluster;
+import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.NeedsFeature;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nobody is served, banned, limited or billed for what another caller, a team or the operator has done. */
+@Tag("cluster")
+@NeedsFeature(PORTAL)
+class RightCallerEndToEndTest {
+    private static EmbeddedCluster cluster;
+    private static CallerGateway gateway;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        cluster = EmbeddedCluster.start(folder, 1, CallerGateway.EMPTY);
+        gateway = new CallerGateway(folder, cluster);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (gateway != null) {
+            gateway.close();
+        }
+    }
+
+    /** The strikes of one node are counted in their order. So this also shows that the earlier ones have banned nobody else. */
+    private static void awaitOnlyBanned(String policy, String... clients) {
+        String path = "/v1/bans?policy=" + policy;
+        Await.until(() -> cluster.get(0, path), () -> Stream.of(clients).allMatch(cluster.get(0, path)::contains));
+        assertThat(json(cluster.get(0, path)).findValuesAsText("client")).containsExactlyInAnyOrder(clients);
+    }
+
+    @Test
+    void usersOfOneApplicationDoNotShareResponsesThatDependOnTheirTokens() {
+        gateway.configure(
+                """
+              - { name: of-app, authenticate: { any-of: [{ JWT, consumer: { claim: azp } } }] } }
+              - { name: passed, authenticate: { forward-credentials: true, any-of: [{ JWT, from: { header: Token }, consumer: { claim: azp } } }] } }
+              - { name: own, cache: { key: { consumer: true } } }
+            routes:
+              - { name: exchanged, match: { path: /exchanged }, policies: [of-app, own], to: exchanging }
+              - { name: forwarded, match: { path: /forwarded }, policies: [passed, own], to: app }
+            """);
+        String cy = gateway.bearer("cy", "azp", "web");
+        String dan = gateway.bearer("dan", "azp", "web");
+        Map.of("/exchanged", "Authorization: Bearer", "/forwarded", "Token:").forEach((path, start) -> {
+            List<String> bodies = Stream.of(cy, dan, cy)
+                    .map(header -> gateway.get(path, header.replace("Authorization: Bearer", start))
+                            .body())
+                    .toList();
+            assertThat(bodies.get(0)).as(path).isEqualTo(bodies.get(2)).isNotEqualTo(bodies.get(1));
+        });
+    }
+
+    @Test
+    void routesAndVersionsThatShareAUrlHaveTheirOwnCachedResponses() {
+        gateway.configure(
+                """
+              - { name: by-id, cache: { key: { query: [id] } } }
+              - { name: plain, cache: {} }
+            routes:
+              - { name: usual, match: { path: /both }, policies: [plain], to: app }
+              - { name: beta, match: { path: /both, headers: [{ name: Beta, value: "1" }] }, policies: [plain], to: app }
+            apis:
+              - { name: o, path: /o, versioning: { by: "query:version" }, policies: [by-id], versions: [{ name: v1, to: app }, { name: v2, to: app }] }
+            """);
+        gateway.get("/o?version=v1&id=1&other=2");
+        assertThat(gateway.backend
+                        .requests()
+                        .get(gateway.backend.requests().size() - 1)
+                        .toString())
+                .contains("/o?version=v1&id=1 ");
+        assertThat(Stream.of("0", "1", "0", "1")
+                        .map(beta -> gateway.get("/both", "Beta: " + beta).body())
+                        .distinct())
+                .hasSize(2);
+    }
+
+    @Test
+    void onlyACallersOwnLimitsGetItBanned() {
+        gateway.configure(
+                """
+              - { name: greedy, ban: { key: consumer, after: 2, within: 1h, on: [429] } }
+              - { name: of-all, rate-limit: { key: all, quota: { requests: 1, per: year } } }
+              - { name: of-address, rate-limit: { key: address, quota: { requests: 1, per: year } } }
+              - { name: of-each, rate-limit: { key: consumer, quota: { requests: 1, per: year } } }
+            routes:
+              - { name: all, match: { path: /all }, policies: [key, greedy, of-all], to: app }
+              - { name: address, match: { path: /address }, policies: [key, greedy, of-address], to: app }
+              - { name: each, match: { path: /each }, policies: [key, greedy, of-each], to: app }
+            """);
+        for (String path : List.of("/all", "/address")) {
+            assertThat(gateway.get(path, "Key: ann").status()).isEqualTo(200);
+            assertThat(gateway.statuses(3, path, "Key: bob")).containsOnly(429);
+        }
+        assertThat(gateway.statuses(3, "/each", "Key: ann")).containsExactly(200, 429, 429);
+        awaitOnlyBanned("greedy", "ann");
+    }
+
+    @Test
+    void guessesBanTheirAddressAndNotTheOwnerOfTheName() {
+        cluster.configure(gateway.document(
+                "guessers",
+                """
+              - { name: guessers, ban: { after: 4, within: 1h, on: [401] } }
+              - { name: password, authenticate: { failure-limit: { failures: 1, per: 1d }, any-of: [{ basic: { users: "%s" } }] } }
+            routes: [{ name: login, match: { path: /login }, policies: [password], respond: { body: ok } }]
+            """
+                        .formatted(gateway.users("bob"))));
+        // Behind a translator, each IPv4 address has a limit of its own.
+        for (int stranger = 1; stranger <= 10; stranger++) {
+            assertThat(gateway.get("/login", sentBy("64:ff9b::198.51.100." + stranger), basic("bob", "guess"))
+                            .status())
+                    .isEqualTo(401);
+        }
+        assertThat(gateway.get("/login", sentBy("198.51.100.11"), basic("bob", "guess"))
+                        .status())
+                .isEqualTo(429);
+        assertThat(gateway.statuses(5, "/login", sentBy("192.0.2.1"), basic("bob", "the office's")))
+                .containsOnly(429);
+
+        assertThat(Stream.of("a", "b", "c", "d")
+                        .map(guess -> gateway.get("/login", sentBy("203.0.113.7"), basic("eve", guess))
+                                .status()))
+                .containsExactly(401, 429, 429, 429);
+        awaitOnlyBanned("guessers", "203.0.113.7");
+    }
+
+    @Test
+    void aRollbackLiftsTheBansThatItsChangeHasCaused() {
+        String right = gateway.document(
+                "clumsy",
+                """
+              - { name: clumsy, ban: { after: 2, within: 1h, on: [401, 404, 410], for: 1d } }
+            routes:
+              - { name: orders, match: { path: /orders }, to: app }
+              - { name: rest, match: { path: /** }, to: app }
+            """);
+        cluster.configure(right);
+        long base = json(cluster.get(0, "/v1/config/revisions"))
+                .at("/revisions/0/id")
+                .asLong();
+        cluster.configure(right.replace("path: /orders", "path: /ordres"));
+        gateway.statuses(2, "/orders", sentBy("192.0.2.2"), "Status: 404");
+        gateway.statuses(2, "/orders", sentBy("192.0.2.1"), "Status: 410");
+        gateway.statuses(2, "/.env", sentBy("203.0.113.7"), "Status: 404");
+        awaitOnlyBanned("clumsy", "192.0.2.1", "203.0.113.7");
+        assertThat(gateway.post("/v1/config/revisions/" + base + "/restore", "").body())
+                .contains("the rollback lifted 1 ban");
+        awaitOnlyBanned("clumsy", "203.0.113.7");
+
+        String guarded = right.replace("/orders }, to", "/orders }, policies: [key], to");
+        cluster.send(0, "PUT", "/v1/config?confirm=1h", guarded);
+        gateway.statuses(2, "/orders", sentBy("192.0.2.1"));
+        awaitOnlyBanned("clumsy", "192.0.2.1", "203.0.113.7");
+        cluster.clock.setTo(cluster.clock.instant().plus(Duration.ofMinutes(61)));
+        Await.until(
+                () -> "the automatic rollback",
+                () -> gateway.get("/orders", sentBy("192.0.2.1")).status() == 200);
+        awaitOnlyBanned("clumsy", "203.0.113.7");
+    }
+
+    @Test
+    void bansKnowCallersByTheNamesThatAdminsUse() {
+        gateway.configure(
+                """
+              - { name: abusers, ban: { key: consumer, after: 2, within: 1h, on: [4xx], allow-consumers: [monitor] } }
+              - { name: guest, authenticate: { any-of: [{ anonymous: { consumer: bob } }] } }
+            routes:
+              - { name: api, match: { path: /api }, policies: [token, abusers], to: app }
+              - { name: keys, match: { path: /keys }, policies: [key, abusers], to: app }
+              - { name: trial, match: { path: /trial }, policies: [guest, abusers], to: app }
+              - { name: team, match: { path: /team }, policies: [confined, abusers], to: app }
+              - { name: portal, match: { path: /portal/** }, policies: [token, abusers], portal: { plans: [free] } }
+              - { name: sold, match: { path: /sold }, policies: [key], to: app }
+            plans: [{ name: free, routes: [sold] }]
+            """);
+        gateway.statuses(3, "/api", gateway.bearer("monitor"), "Status: 404");
+        assertThat(gateway.statuses(2, "/portal/api/plan", gateway.bearer("ann")))
+                .containsOnly(405);
+        gateway.statuses(2, "/team", gateway.bearer("sam"), "Status: 404");
+        awaitOnlyBanned("abusers", "ann (in the portal)", "sam (in shop)");
+        assertThat(gateway.get("/keys", "Key: ann").status()).isEqualTo(200);
+
+        assertThat(cluster.delete(0, "/v1/bans?consumer=sam").statusCode()).isEqualTo(200);
+        assertThat(gateway.post("/v1/bans", "{'consumer':'tom'}").statusCode()).isEqualTo(200);
+        assertThat(List.of(
+                        gateway.get("/team", gateway.bearer("sam")).status(),
+                        gateway.get("/team", gateway.bearer("tom")).status()))
+                .containsExactly(200, 403);
+        assertThat(gateway.post("/v1/bans", "{'consumer':'bob'}").body())
+                .contains("does not hold for requests without a credential");
+    }
+
+    @Test
+    void anUnverifiedAddressNamesNobody() {
+        gateway.configure(
+                """
+              - { name: by-mail, authenticate: { any-of: [{ JWT, consumer: { claim: email } } }] } }
+              - { name: boss, authorize: { claim: { name: email, value: ada@example.com } } }
+            routes:
+              - { name: named, match: { path: /named }, policies: [by-mail], to: app }
+              - { name: ruled, match: { path: /ruled }, policies: [token, boss], to: app }
+            """);
+        for (boolean verified : List.of(true, false)) {
+            String token = gateway.bearer("eve", "email", "ada@example.com", "email_verified", verified);
+            assertThat(List.of(
+                            gateway.get("/named", token).status(),
+                            gateway.get("/ruled", token).status()))
+                    .isEqualTo(verified ? List.of(200, 200) : List.of(401, 403));
+        }
+    }
+
+    @Test
+    void theClaimsOfATeamsIssuerDoNotReachTheCountsOfOthers() {
+        gateway.configure(
+                """
+              - { name: per-team, rate-limit: { key: "claim:team", quota: { requests: 1, per: year } } }
+            routes:
+              - { name: main, match: { path: /main }, policies: [token, per-team], to: app }
+              - { name: team, match: { path: /team }, policies: [confined, per-team], to: app }
+            """);
+        assertThat(gateway.statuses(2, "/team", gateway.bearer("eve", "team", "blue")))
+                .containsExactly(200, 429);
+        assertThat(gateway.statuses(2, "/main", gateway.bearer("cy", "team", "blue")))
+                .containsExactly(200, 429);
+    }
+
+    @Test
+    void aTeamCannotResetTheCountsOfAnother() {
+        gateway.configure(
+                """
+              - { name: by-team, rate-limit: { key: "claim:team", quota: { requests: 1, per: year } } }
+              - { name: of-lab, authenticate: { consumer-groups: [lab], other-routes: keep, any-of: [{ JWT } }] } }
+            routes: [{ name: lab, match: { path: /lab }, policies: [of-lab, by-team], to: app }]
+            """);
+        String part =
+                "weir: 1\nroutes: [{ name: cart, match: { path: /shop/** }, policies: [confined, by-team], to: app }]\n";
+        assertThat(gateway.putPart(gateway.teamToken("neighbour"), part)).isEqualTo(403);
+        assertThat(cluster.send(0, "PUT", "/v1/config/parts/shop?dry-run=true", part)
+                        .body())
+                .contains("the counts of by-team start anew for route");
+    }
+
+    @Test
+    void aTeamChangesNoPriceAndNoCountOfOthers() {
+        String main = gateway.document(
+                "logins",
+                """
+              - { name: logins, ban: { on: [401], count-on-listener: false } }
+              - { name: of-backend, rate-limit: { key: all, rate: 100/s } }
+              - { name: of-client, rate-limit: { key: address, rate: 100/s } }
+              - { name: dear, rate-limit: { key: consumer, rate: 100/s, cost: 2 } }
+            routes: [{ name: main, match: { path: /main }, policies: [key, of-backend, of-client, dear], to: app }]
+            plans: [{ name: metered, routes: ["*"], price: { unit: 1 } }]
+            """);
+        cluster.configure(main);
+        String part =
+                """
+            weir: 1
+            policies: [{ name: own, rate-limit: { key: consumer, rate: 1000/s, cost: 100 } }]
+            routes: [{ name: shop-cart, match: { path: /shop/** }, policies: [key, %s], to: app }]
+            """;
+        assertThat(cluster.send(0, "PUT", "/v1/config/parts/shop", part.formatted(""))
+                        .statusCode())
+                .isEqualTo(200);
+        String token = gateway.teamToken("team");
+        try {
+            Map.of("own", 403, "dear", 403, "logins", 403, "of-backend", 403, "of-client", 200)
+                    .forEach((policy, status) -> assertThat(gateway.putPart(token, part.formatted(policy)))
+                            .as(policy)
+                            .isEqualTo(status));
+            assertThat(cluster.send(0, "PUT", "/v1/config", main.replace("cost: 2", "cost: 10"))
+                            .body())
+                    .contains("route main is billed as 10 units from now on, instead of 2 units");
+        } finally {
+            cluster.delete(0, "/v1/config/parts/shop");
+        }
+    }
+
+    @Test
+    void aKeyThatWasRemovedIsNewAccessWhenItReturns() {
+        String routes = "routes: [{ name: keys, match: { path: /keys }, policies: [key], to: app }]\n";
+        String leaked = gateway.document("", routes);
+        gateway.configure(routes);
+        String rotated = leaked.replace(Hashes.sha256("ann"), Hashes.sha256("new"));
+        assertThat(cluster.send(0, "PUT", "/v1/config?no-new-access=true", rotated)
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(cluster.send(0, "PUT", "/v1/config?no-new-access=true", leaked)
+                        .body())
+                .contains("new-access", "of ann valid again");
+    }
+
+    @Test
+    void aBillHasTheReportedCostsAndNoDaysOfARevocation() {
+        Instant month = YearMonth.from(cluster.clock.instant().atZone(ZoneOffset.UTC))
+                .plusMonths(1)
+                .atDay(1)
+                .atStartOfDay()
+                .toInstant(ZoneOffset.UTC);
+        cluster.clock.setTo(month.plus(Duration.ofHours(36)));
+        gateway.configure(
+                """
+              - { name: reported, rate-limit: { key: consumer, rate: 1000/s, cost: { response-header: X-Cost } } }
+            routes: [{ name: sold, match: { path: /sold }, policies: [key, reported], to: app }]
+            plans: [{ name: gold, routes: [sold], price: { fixed: 310, unit: 1 } }]
+            """);
+        String customer = "{\"plan\":\"%s\",\"api-keys\":[{\"sha256\":\"" + Hashes.sha256("acme") + "\"}]}";
+        cluster.send(0, "PUT", "/v1/consumers/acme", "application/json", customer.formatted("gold"));
+        Stream.of("0", "0", "5", "none").forEach(cost -> gateway.get("/sold", "Key: acme", "Cost: " + cost));
+        Await.until(
+                () -> gateway.billOf("acme").toString(),
+                () -> gateway.billOf("acme").path("requests").asInt() == 4);
+        assertThat(gateway.billOf("acme").path("units").asInt()).isEqualTo(6);
+        int days = gateway.billOf("acme").path("days").asInt();
+
+        String revocation = json(gateway.post("/v1/revocations", "{'kind':'consumer','value':'acme'}")
+                        .body())
+                .findValue("id")
+                .asText();
+        assertThat(gateway.billOf("acme").path("days").asInt()).isEqualTo(1);
+        cluster.clock.setTo(cluster.clock.instant().plus(Duration.ofDays(4)));
+        gateway.post("/v1/revocations", "{'kind':'consumer','value':'acme'}");
+        cluster.clock.setTo(cluster.clock.instant().plus(Duration.ofDays(6)));
+        cluster.delete(0, "/v1/revocations/" + revocation);
+        Await.until(
+                () -> gateway.billOf("acme").toString(),
+                () -> gateway.billOf("acme").path("days").asInt() == days - 9);
+
+        cluster.send(0, "PUT", "/v1/consumers/acme", "application/json", customer.formatted("Gold"));
+        Await.until(() -> "the unknown plan in the status", () -> cluster.get(0, "/v1/status")
+                .contains("is that of 1 stored consumer"));
+    }
+}

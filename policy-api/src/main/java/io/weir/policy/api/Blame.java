@@ -1,0 +1,29 @@
+package io.weir.policy.api;
+
+/**
+ * Whose fault an error response is. Only a client's own count towards its ban. The constants are ordered from the narrowest to the
+ * widest.
+ */
+public enum Blame {
+    /** The request is wrong, or the caller has used up a limit of its own. */
+    CLIENT,
+    /** The client's address has used up a limit. Other callers may have that address too. */
+    ADDRESS,
+    /** Many clients have used up a limit together. */
+    SHARED,
+    /** The gateway, its configuration or a backend has failed. */
+    GATEWAY;
+
+    /** That of a problem of this type, unless its filter has stated another. */
+    public static Blame ofProblem(String type) {
+        return switch (type) {
+            case "providers-paused" -> SHARED;
+            case "fault-injected",
+                    "file-unreadable",
+                    "misdirected-request",
+                    "no-subject-token",
+                    "token-exchange-denied" -> GATEWAY;
+            default -> CLIENT;
+        };
+    }
+}
