@@ -92,6 +92,11 @@ public record Plan(
         return policy.startsWith(ACCESS) || policy.equals(UNSOLD);
     }
 
+    /** Whether the policy is one that the gateway adds to a route that serves customers, such as that of a plan or a portal. */
+    public static boolean admitsCustomers(Policy policy) {
+        return Policy.isImplied(policy.name()) && !policy.name().equals(UNSOLD);
+    }
+
     /** The plans that such a rule admits; empty for any other policy. */
     public static List<String> admittedBy(String policy) {
         return policy.startsWith(ACCESS)

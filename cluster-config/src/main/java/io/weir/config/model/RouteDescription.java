@@ -123,9 +123,7 @@ public record RouteDescription(
     public boolean needsRuleForCustomers() {
         return policies(Policy.Authenticate.class)
                         .anyMatch(policy -> policy.consumerGroups().isEmpty())
-                && policies.stream()
-                        .noneMatch(policy -> Policy.isImplied(policy.name())
-                                && !policy.name().equals(Plan.UNSOLD));
+                && policies.stream().noneMatch(Plan::admitsCustomers);
     }
 
     /** From the client's version to the backend's. */

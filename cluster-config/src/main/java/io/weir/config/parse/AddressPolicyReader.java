@@ -38,7 +38,7 @@ public final class AddressPolicyReader {
                 .words("allow", CLIENTS);
         List<String> deny = fields.about("Clients in these networks get 403. The policy needs `allow`, `deny` or both.")
                 .words("deny", CLIENTS);
-        Duration refresh = fields.about("How often each node downloads the lists that have a URL.")
+        Duration refresh = fields.about("How often the lists that have a URL are downloaded.")
                 .duration("refresh", AddressPolicy.REFRESH, Duration.ofSeconds(1));
         if (fields.has("refresh")
                 && Stream.concat(allow.stream(), deny.stream()).noneMatch(AddressPolicy::isDownloaded)) {

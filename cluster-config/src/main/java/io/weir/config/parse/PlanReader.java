@@ -159,17 +159,13 @@ final class PlanReader {
         Policy unsold = Plan.exclusionOf(plans.stream().map(Plan::name).toList());
         lists.routes.items.replaceAll(route -> {
             List<String> own = withoutPlans(route.policies());
-            Optional<Policy> access = access(ofRoutes.get(route.name()), allRoutes, route.name(), List.of(own), unsold);
+            Optional<Policy> access = access(ofRoutes.get(route.name()), allRoutes, route.name(), unsold);
             List<String> policies = with(own, access, added);
             return policies.equals(route.policies()) ? route : route.withPolicies(policies);
         });
         lists.apis.items.replaceAll(api -> {
             List<String> own = withoutPlans(api.policies());
-            List<List<String>> versions = api.versions().stream()
-                    .map(version -> Stream.concat(own.stream(), version.policies().stream())
-                            .toList())
-                    .toList();
-            Optional<Policy> access = access(ofApis.get(api.name()), allApis, api.name(), versions, unsold);
+            Optional<Policy> access = access(ofApis.get(api.name()), allApis, api.name(), unsold);
             return new Api(
                     api.name(), api.hosts(), api.path(), with(own, access, added), api.versioning(), api.versions());
         });
@@ -179,30 +175,16 @@ final class PlanReader {
         }
     }
 
-    /**
-     * @param opening the plans that open the route or the API
-     * @param policies its own, or those of each of its versions
-     */
+    /** @param opening the plans that open the route or the API */
     private Optional<Policy> access(
-            @Nullable List<String> opening,
-            @Nullable PlanSelection all,
-            String name,
-            List<List<String>> policies,
-            Policy unsold) {
+            @Nullable List<String> opening, @Nullable PlanSelection all, String name, Policy unsold) {
         if (opening != null) {
             return Optional.of(Plan.accessOf(opening));
         }
         // Where a missing rule denies everybody, a first rule would open the route.
-        return all != null
-                        && all.isExcepted(name)
-                        && (!deniesWithoutRule || policies.stream().allMatch(this::hasRule))
+        return all != null && all.isExcepted(name) && (!deniesWithoutRule || all.hasRule(name))
                 ? Optional.of(unsold)
                 : Optional.empty();
-    }
-
-    private boolean hasRule(List<String> names) {
-        return lists.policies.items.stream()
-                .anyMatch(policy -> policy instanceof Policy.Authorize && names.contains(policy.name()));
     }
 
     private static List<String> withoutPlans(List<String> policies) {

@@ -35,8 +35,10 @@ final class PlanSelection {
      * @param identifies whether a plan may name it
      * @param sellable whether patterns and tags select it too
      * @param priced whether it has a budget
+     * @param ruled whether an authorize policy decides on all its requests
      */
-    private record Candidate(String name, List<String> tags, boolean identifies, boolean sellable, boolean priced) {}
+    private record Candidate(
+            String name, List<String> tags, boolean identifies, boolean sellable, boolean priced, boolean ruled) {}
 
     private PlanSelection(String field) {
         this.field = field;
@@ -81,7 +83,9 @@ final class PlanSelection {
         boolean priced = policies.stream()
                 .flatMap(List::stream)
                 .anyMatch(policy -> PolicyKind.of(policy).word().equals("budget"));
-        candidates.put(name, new Candidate(name, tags, identifies, sellable, priced));
+        boolean ruled = policies.stream().allMatch(own -> own.stream()
+                .anyMatch(policy -> policy instanceof Policy.Authorize && !PlanReader.isOwn(policy.name())));
+        candidates.put(name, new Candidate(name, tags, identifies, sellable, priced, ruled));
     }
 
     /** A plan would lock out anonymous callers, and the people who log in to a web application. */
@@ -160,6 +164,10 @@ final class PlanSelection {
     boolean isExcepted(String name) {
         return Objects.requireNonNull(candidates.get(name)).sellable
                 && exceptions.stream().anyMatch(pattern -> Glob.matches(pattern, name));
+    }
+
+    boolean hasRule(String name) {
+        return Objects.requireNonNull(candidates.get(name)).ruled;
     }
 
     boolean has(String pattern) {

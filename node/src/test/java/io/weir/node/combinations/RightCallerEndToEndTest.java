@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NeedsFeature;
+import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -353,5 +354,27 @@ class RightCallerEndToEndTest {
         cluster.send(0, "PUT", "/v1/consumers/acme", "application/json", customer.formatted("Gold"));
         Await.until(() -> "the unknown plan in the status", () -> cluster.get(0, "/v1/status")
                 .contains("is that of 1 stored consumer"));
+    }
+
+    @Test
+    void aChangeNamesThePayingCompaniesWhoseOwnersItLocksOut() {
+        String document = gateway.document(
+                "",
+                """
+            routes:
+              - { name: portal, match: { path: /portal/** }, policies: [token], portal: { plans: [silver], company-claim: org } }
+              - { name: sold, match: { path: /sold }, policies: [key], to: app }
+            plans: [{ name: silver, routes: [sold], price: { fixed: 10 } }]
+            """);
+        cluster.configure(document);
+        String plan = "{\"plan\":\"silver\"}";
+        try (WireClient client = gateway.client()) {
+            client.send("PUT /portal/api/plan HTTP/1.1\r\nHost: a\r\n" + gateway.bearer("owner", "org", "initech")
+                    + "\r\nContent-Type: application/json\r\nContent-Length: " + plan.length() + "\r\n\r\n" + plan);
+            assertThat(client.answer().status()).isEqualTo(200);
+        }
+        assertThat(cluster.send(0, "PUT", "/v1/config", document.replace(", company-claim: org", ""))
+                        .body())
+                .contains("without the company-claim org, the owners of these accounts can no longer reach them");
     }
 }

@@ -53,9 +53,8 @@ public final class Home implements Extension {
 
     /** Whether there is one, and it is in this node's region. */
     public boolean isNear(Members members) {
-        return address.filter(home ->
-                        members.cores().stream().anyMatch(core -> core.address().equals(home) && members.isNear(core)))
-                .isPresent();
+        return members.near().cores().stream()
+                .anyMatch(core -> is(core.address().toString()));
     }
 
     /** Runs the listener now, when the home changes, and when messages from it may have been lost. It must not block. */

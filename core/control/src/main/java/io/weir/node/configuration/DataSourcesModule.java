@@ -6,6 +6,7 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.WatchedFiles;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** Keeps the address lists and databases of the live revision current, and reports those that fail. */
 public final class DataSourcesModule implements NodeModule {
@@ -24,6 +26,7 @@ public final class DataSourcesModule implements NodeModule {
                         .keep(
                                 DataSources.class,
                                 () -> new DataSources(node.settings().dataDir().resolve("sources"))));
+        sources.shareOver(node.get(NodeCalls.class), node.system().dispatchers().lookup(DispatcherSelector.blocking()));
         node.checkRevisions((document, decided) -> {
             if (decided) {
                 sources.decided(document);

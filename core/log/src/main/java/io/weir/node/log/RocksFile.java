@@ -161,7 +161,7 @@ final class RocksFile implements TableFile {
      * A plain I/O error may mean that the process lacks rights, descriptors or memory. Its text follows the locale, so it counts as
      * damage only if Java cannot read a file either that it has opened.
      */
-    private static IOException ofOpen(Path folder, RocksDBException e) {
+    static IOException ofOpen(Path folder, RocksDBException e) {
         Status status = e.getStatus();
         try {
             requireAccess(folder);

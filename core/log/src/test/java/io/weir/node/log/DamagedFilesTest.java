@@ -18,12 +18,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /** The log of a single node and its tables on a real disk, with each kind of damage at many positions of each file. */
 @Tag("slow")
@@ -228,5 +231,13 @@ class DamagedFilesTest {
                 recovered(Damage.FLIPPED_BIT, largest, 14_000, "the table consumers is damaged in 1 place");
         assertThat(exact).containsAllEntriesOf(withoutBlock);
         assertThat(exact.size() - withoutBlock.size()).isBetween(1, 70);
+    }
+
+    @Test
+    void theCodeOfAnErrorDecidesAndNotItsLanguage(@TempDir Path intact) {
+        Function<Status.Code, IOException> judged = code -> RocksFile.ofOpen(
+                intact, new RocksDBException("Keine Berechtigung", new Status(code, Status.SubCode.None, "")));
+        assertThat(judged.apply(Status.Code.IOError)).isNotInstanceOf(DamagedException.class);
+        assertThat(judged.apply(Status.Code.Corruption)).isInstanceOf(DamagedException.class);
     }
 }

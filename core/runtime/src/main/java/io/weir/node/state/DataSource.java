@@ -3,6 +3,8 @@ package io.weir.node.state;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,11 @@ public interface DataSource {
     void poll(Instant now, Duration refresh);
 
     Status status();
+
+    /** What other nodes can take from this one, after a download that is under way. Does not block. */
+    default CompletionStage<SourceCopies.Offer> offer() {
+        return CompletableFuture.completedFuture(SourceCopies.Offer.NONE);
+    }
 
     /** What {@code weir status}, the log and the metrics report of a source. Thread-safe. */
     final class Status {

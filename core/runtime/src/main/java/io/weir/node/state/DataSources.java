@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,6 +29,8 @@ public final class DataSources {
 
     /** By id. Weak, so that the sources of a discarded revision take no memory. */
     private final Map<String, WeakReference<DataSource>> known = new HashMap<>();
+
+    private final SourceCopies copies = new SourceCopies();
 
     private volatile Map<String, Used> live = Map.of();
     private volatile WeakReference<GatewayConfig> decided = new WeakReference<>(null);
@@ -50,6 +54,16 @@ public final class DataSources {
         other.live = live;
         other.known.putAll(known);
         return other;
+    }
+
+    /** Call for each actor system. */
+    public void shareOver(NodeCalls calls, Executor blocking) {
+        copies.serve(calls, blocking, folder, this::named);
+    }
+
+    private synchronized Optional<DataSource> named(String id) {
+        return Optional.ofNullable(live.get(id)).map(Used::source).or(() -> Optional.ofNullable(known.get(id))
+                .map(WeakReference::get));
     }
 
     /** Marks the configuration that is compiled next as one that the cluster has already. */
@@ -104,6 +118,10 @@ public final class DataSources {
             return source;
         }
 
+        public SourceCopies copies() {
+            return copies;
+        }
+
         public Map<String, Used> used() {
             return Map.copyOf(used);
         }
@@ -137,8 +155,8 @@ public final class DataSources {
     /** Deletes the copies that neither the live revision nor a staged one uses. Blocks. */
     public synchronized void deleteUnusedCopies() {
         known.values().removeIf(reference -> reference.get() == null);
-        File[] copies = folder.toFile().listFiles();
-        for (File copy : copies == null ? new File[0] : copies) {
+        File[] files = folder.toFile().listFiles();
+        for (File copy : files == null ? new File[0] : files) {
             String id = copy.getName().split("\\.", 2)[0];
             if (!live.containsKey(id) && !known.containsKey(id) && !copy.delete()) {
                 LoggerFactory.getLogger(DataSources.class).warn("{} is no longer used, and cannot be deleted", copy);

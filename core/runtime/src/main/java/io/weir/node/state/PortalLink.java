@@ -9,7 +9,6 @@ import io.weir.config.model.RouteDescription;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
-import io.weir.protocol.http.RequestHead;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +21,9 @@ import java.util.stream.Stream;
  * @param plans those that the portal offers
  * @param match of the portal's route
  * @param baseUrl of its login
- * @param listener the first of those that its route is limited to
+ * @param listeners of the gateway
  */
-public record PortalLink(List<String> plans, Route.Match match, Optional<URI> baseUrl, Optional<Listener> listener) {
+public record PortalLink(List<String> plans, Route.Match match, Optional<URI> baseUrl, List<Listener> listeners) {
     /** One for each portal. */
     public static List<PortalLink> all(GatewayConfig config) {
         List<PortalLink> links = new ArrayList<>();
@@ -45,10 +44,7 @@ public record PortalLink(List<String> plans, Route.Match match, Optional<URI> ba
                 .flatMap(login -> login.requirement().credentials().stream())
                 .flatMap(one -> one instanceof Credential.Oidc oidc ? oidc.baseUrl().stream() : Stream.empty())
                 .findFirst();
-        Optional<Listener> listener = config.listeners().stream()
-                .filter(one -> route.match().listeners().contains(one.name()))
-                .findFirst();
-        return new PortalLink(portal.offeredPlans(), route.match(), baseUrl, listener);
+        return new PortalLink(portal.offeredPlans(), route.match(), baseUrl, config.listeners());
     }
 
     /** The first of these portals that offers the caller's plan. */
@@ -65,7 +61,7 @@ public record PortalLink(List<String> plans, Route.Match match, Optional<URI> ba
     /** Adds the link to the response's headers and to the problem's detail, which all formats of errors show. */
     public Problem addTo(Problem problem, FilterContext exchange) {
         Optional<String> origin = baseUrl.map(url -> url.getScheme() + "://" + url.getRawAuthority())
-                .or(() -> origin(exchange.head(), exchange.isSecure()));
+                .or(() -> origin(PublicAddress.of(exchange)));
         if (origin.isEmpty()) {
             return problem;
         }
@@ -75,20 +71,9 @@ public record PortalLink(List<String> plans, Route.Match match, Optional<URI> ba
     }
 
     /** That of the request, unless the route requires another host or listener. Empty if only a pattern describes the host. */
-    private Optional<String> origin(RequestHead head, boolean secure) {
-        String own = head.text(head.hostStart(), head.hostEnd());
-        List<String> hosts = match.hosts();
-        Optional<String> host = hosts.isEmpty()
-                        || hosts.stream()
-                                .anyMatch(one -> one.startsWith("*") ? own.endsWith(one.substring(1)) : one.equals(own))
-                ? Optional.of(own)
-                : hosts.stream()
-                        .filter(one -> !one.contains("*") && !one.startsWith(Route.Match.REGEX))
-                        .findFirst();
-        Optional<Listener> other = listener.filter(any -> !match.listeners().contains(head.listener()));
-        String scheme = other.map(one -> one.tls().isPresent()).orElse(secure) ? "https://" : "http://";
-        String port = other.map(one -> ":" + one.address().port())
-                .orElseGet(() -> head.text(head.hostEnd(), head.authorityEnd()));
-        return host.filter(name -> !name.isEmpty()).map(name -> scheme + name + port);
+    private Optional<String> origin(PublicAddress request) {
+        return request.hostAmong(match.hosts())
+                .filter(name -> !name.isEmpty())
+                .map(name -> request.originOf(match, name, listeners));
     }
 }

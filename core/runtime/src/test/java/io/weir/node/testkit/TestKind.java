@@ -26,8 +26,8 @@ public enum TestKind {
     /** Called by the test kit before it starts such a thing. */
     public void requireTag() {
         String tags = System.getProperty(PROPERTY);
-        if (tags == null) {
-            return; // a JVM that a test has started, for example in other namespaces
+        if (tags == null || System.getProperty("weir.release") != null) {
+            return; // a JVM that a test has started, or a run against an earlier release, which is always a process
         }
         List<String> running = List.of(tags.split(","));
         if (Stream.of(values()).noneMatch(kind -> kind.compareTo(this) >= 0 && running.contains(kind.tag()))) {

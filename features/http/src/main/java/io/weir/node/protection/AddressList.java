@@ -46,6 +46,7 @@ interface AddressList extends DataSource {
                                 url,
                                 copy,
                                 gateway.service(HttpCalls.Downloads.class),
+                                sources.copies(),
                                 gateway.clock())));
             }
         }

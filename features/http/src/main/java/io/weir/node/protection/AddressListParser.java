@@ -33,6 +33,7 @@ final class AddressListParser {
     /** A second column. Its number is ignored. */
     private static final Pattern SCORE = Pattern.compile("[ \\t]+\\d{1,9}$");
 
+    private static final Pattern SYSTEM = Pattern.compile("(?i)(?:AS|asn:)\\d+\\b.*|\\{\"asn\":.*");
     private static final Pattern NO_ENTRY =
             Pattern.compile("(?:ExitNode|Published|LastStatus) .*|\\{\"type\": ?\"metadata\".*");
 
@@ -129,6 +130,9 @@ final class AddressListParser {
             if (networks.size() > MAX_NETWORKS) {
                 throw new StagingException(name + ": has more than " + MAX_NETWORKS + " networks");
             }
+        } else if (SYSTEM.matcher(line).matches()) {
+            throw new StagingException(name + ":" + number
+                    + ": names an autonomous system (expected a network; write systems as asn:NUMBER in the policy)");
         } else if (!NO_ENTRY.matcher(line).matches()) {
             String shown = entry.length() > 50 ? entry.substring(0, 50) + "..." : entry;
             String what = entry.startsWith("<")

@@ -3,11 +3,14 @@ package io.weir.node.protection;
 import io.weir.config.parse.ServerUrls;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.state.SourceCopies;
 import io.weir.node.state.decide.AddressSet;
 import io.weir.node.support.PrivateFiles;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.value.HttpDate;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -17,11 +20,15 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,10 +36,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A list at a URL. It is downloaded into a file, which becomes the last good copy once it has been parsed. */
+/** A list at a URL. It is downloaded, or taken from another node, into a file, which becomes the last good copy once it has been parsed. */
 final class DownloadedList implements AddressList {
     /** A revision waits for the first download. */
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(10);
@@ -50,19 +59,32 @@ final class DownloadedList implements AddressList {
     private final Path copy;
     private final Path partial;
     private final HttpCalls.Downloads calls;
+    private final SourceCopies others;
     private volatile AddressSet networks = new AddressSet(List.of());
 
     /** The headers that make a request conditional on the contents in use. */
-    private Map<String, String> conditions = Map.of();
+    private volatile Map<String, String> conditions = Map.of();
 
-    private @Nullable CompletableFuture<HttpCalls.Reply> pending;
+    /** Of the copy; empty without one. */
+    private volatile String sha256 = "";
+
+    private @Nullable CompletableFuture<Result> pending;
     private Instant attempted = Instant.EPOCH;
     /** As the server has asked with {@code Retry-After}. */
-    private Instant notBefore = Instant.EPOCH;
+    private volatile Instant notBefore = Instant.EPOCH;
 
     private int failures;
+    /** Completes when the result of the last download is in use. */
+    private volatile CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(true);
 
-    DownloadedList(String name, URI url, Path copy, HttpCalls.Downloads calls, InstantSource clock) {
+    /** What a server or another node has sent. */
+    private interface Result {
+        void use(Instant now) throws IOException;
+    }
+
+    DownloadedList(
+            String name, URI url, Path copy, HttpCalls.Downloads calls, SourceCopies others, InstantSource clock) {
+        this.others = others;
         this.clock = clock;
         status = new Status(name);
         this.url = url;
@@ -90,7 +112,9 @@ final class DownloadedList implements AddressList {
         }
         attempted = clock.instant();
         try {
-            take(download(url, FIRST_TIMEOUT, 0), attempted);
+            // A change must show that the URL works.
+            Duration within = purpose == Purpose.CHANGE ? DataSources.STAGED_FOR : SourceCopies.MAX_TURN;
+            take(fetch(attempted, within, FIRST_TIMEOUT), attempted);
         } catch (StagingException e) {
             if (purpose == Purpose.CHANGE) {
                 throw e;
@@ -102,6 +126,7 @@ final class DownloadedList implements AddressList {
     private boolean readCopy() {
         try {
             networks = parse(copy);
+            sha256 = digest(copy);
             attempted = Files.getLastModifiedTime(copy).toInstant();
             status.succeeded(networks.size(), attempted);
             return true;
@@ -113,13 +138,15 @@ final class DownloadedList implements AddressList {
     /** Does not wait for the server, so that a slow one delays no other list. */
     @Override
     public synchronized void poll(Instant now, Duration refresh) {
+        Duration pause = pause(failures, refresh);
         if (pending == null
                 && !now.isBefore(notBefore)
-                && Duration.between(attempted, now).abs().compareTo(pause(failures, refresh)) >= 0) {
+                && Duration.between(attempted, now).abs().compareTo(pause) >= 0) {
             attempted = now;
-            pending = download(url, TIMEOUT, 0);
+            // The nodes have the same date, so they are due together.
+            pending = fetch(now, pause.dividedBy(2), TIMEOUT);
         }
-        CompletableFuture<HttpCalls.Reply> reply = pending;
+        CompletableFuture<Result> reply = pending;
         if (reply != null && reply.isDone()) {
             pending = null;
             try {
@@ -128,6 +155,34 @@ final class DownloadedList implements AddressList {
                 failed(e);
             }
         }
+    }
+
+    @Override
+    public CompletionStage<SourceCopies.Offer> offer() {
+        return attempt.thenApply(ended ->
+                new SourceCopies.Offer(status.date().toEpochMilli(), notBefore.toEpochMilli(), sha256, conditions));
+    }
+
+    /** The server is asked unless the node whose turn it is has a newer copy, or has been told to wait. */
+    private CompletableFuture<Result> fetch(Instant now, Duration recent, Duration timeout) {
+        attempt = new CompletableFuture<>();
+        long own = status.date().toEpochMilli();
+        Predicate<SourceCopies.Offer> isNewer = offer -> offer.dateMillis() > own;
+        try {
+            PrivateFiles.createFolder(Objects.requireNonNull(copy.getParent()));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return others.fetch(
+                        copy,
+                        recent,
+                        timeout,
+                        isNewer.and(offer -> !offer.sha256().equals(sha256)),
+                        partial)
+                .thenApply(offered -> offered.filter(isNewer.or(offer -> offer.notBeforeMillis() > now.toEpochMilli())))
+                .thenCompose(offer -> offer.isPresent()
+                        ? CompletableFuture.<Result>completedFuture(any -> use(offer.get(), isNewer.test(offer.get())))
+                        : download(url, timeout, 0).<Result>thenApply(reply -> then -> use(reply, then)));
     }
 
     private static Duration pause(int failures, Duration refresh) {
@@ -147,7 +202,6 @@ final class DownloadedList implements AddressList {
         headers.put("Accept-Encoding", "gzip");
         headers.put("User-Agent", "weir");
         try {
-            PrivateFiles.createFolder(Objects.requireNonNull(copy.getParent()));
             OutputStream out = Files.newOutputStream(partial);
             return calls.download(
                             HttpCalls.Call.get(from, timeout, AddressListParser.MAX_BYTES, List.of())
@@ -193,22 +247,49 @@ final class DownloadedList implements AddressList {
         return reply.fields().getOrDefault(name, List.of()).stream().findFirst();
     }
 
-    private void take(CompletableFuture<HttpCalls.Reply> download, Instant now) {
+    private void take(CompletableFuture<Result> fetched, Instant now) {
         try {
-            HttpCalls.Reply reply = download.join();
-            if (reply.status() == 200) {
-                replace(reply);
-                status.succeeded(networks.size(), now);
-            } else if (reply.status() != 304 || conditions.isEmpty()) {
-                header(reply, "retry-after").ifPresent(text -> notBefore = now.plus(retryAfter(text, now)));
-                throw new IOException("the response has the status " + reply.status());
-            }
+            fetched.join().use(now);
+            failures = 0;
         } catch (IOException | CompletionException e) {
             throw new StagingException(status.name() + ": cannot be downloaded: "
                     + reason(e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e));
+        } finally {
+            attempt.complete(true);
         }
-        failures = 0;
-        status.confirmed(now);
+    }
+
+    private void use(HttpCalls.Reply reply, Instant now) throws IOException {
+        if (reply.status() == 200) {
+            replace(reply, now);
+        } else if (reply.status() != 304 || conditions.isEmpty()) {
+            header(reply, "retry-after").ifPresent(text -> notBefore = now.plus(retryAfter(text, now)));
+            throw new IOException("the response has the status " + reply.status());
+        }
+        confirm(now);
+    }
+
+    private void use(SourceCopies.Offer offer, boolean isNewer) throws IOException {
+        notBefore = Instant.ofEpochMilli(offer.notBeforeMillis());
+        if (!isNewer) {
+            throw new IOException("the server has asked another node to wait until " + notBefore);
+        }
+        Instant date = Instant.ofEpochMilli(offer.dateMillis());
+        if (!offer.sha256().equals(sha256)) {
+            if (!digest(partial).equals(offer.sha256())) {
+                throw new IOException("the copy of another node has changed while it was read");
+            }
+            install(date);
+        }
+        conditions = offer.conditions();
+        attempted = date;
+        confirm(date);
+    }
+
+    /** After a restart, the date of the copy says when the next download is due. */
+    private void confirm(Instant date) throws IOException {
+        Files.setLastModifiedTime(copy, FileTime.from(date));
+        status.confirmed(date);
     }
 
     /** Seconds or a date (RFC 9110 §10.2.3). */
@@ -232,22 +313,40 @@ final class DownloadedList implements AddressList {
                 : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     }
 
-    private void replace(HttpCalls.Reply reply) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(partial.toFile(), "rw")) {
+    private void replace(HttpCalls.Reply reply, Instant now) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(partial.toFile(), "r")) {
             if (endsByClosing(reply) && endsWithinLine(file)) {
                 throw new IOException("the response has no length and ends within a line");
             }
-            file.getFD().sync();
         }
-        AddressSet read = parse(partial);
-        Files.move(partial, copy, StandardCopyOption.ATOMIC_MOVE);
-        networks = read;
-        conditions = new HashMap<>();
-        header(reply, "etag").ifPresent(tag -> conditions.put("If-None-Match", tag));
+        install(now);
+        Map<String, String> next = new HashMap<>();
+        header(reply, "etag").ifPresent(tag -> next.put("If-None-Match", tag));
         // A list can change again within the second of its date (RFC 9110 §8.8.2.2).
         header(reply, "last-modified")
                 .filter(date -> !header(reply, "date").equals(Optional.of(date)))
-                .ifPresent(date -> conditions.put("If-Modified-Since", date));
+                .ifPresent(date -> next.put("If-Modified-Since", date));
+        conditions = next;
+    }
+
+    private void install(Instant date) throws IOException {
+        AddressSet read = parse(partial);
+        String digest = digest(partial);
+        try (RandomAccessFile file = new RandomAccessFile(partial.toFile(), "rw")) {
+            file.getFD().sync();
+        }
+        Files.move(partial, copy, StandardCopyOption.ATOMIC_MOVE);
+        sha256 = digest;
+        status.succeeded(read.size(), date);
+        networks = read;
+    }
+
+    private static String digest(Path file) throws IOException {
+        MessageDigest digest = Sha256.digest();
+        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     /** The client cannot tell whether such a body is complete (RFC 9112 §6.3). HTTP/2 marks the end, and has no Connection header. */

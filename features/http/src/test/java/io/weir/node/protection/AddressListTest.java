@@ -8,6 +8,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.state.SourceCopies;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
@@ -70,6 +71,7 @@ final class AddressListTest {
                     reply.handle((done, failure) -> true).join();
                     return reply;
                 },
+                new SourceCopies(),
                 InstantSource.system());
         list.open(purpose);
         return list;
@@ -228,5 +230,11 @@ final class AddressListTest {
         assertThat(server.requests()).hasSize(2);
         restarted.poll(start.plus(HOUR.multipliedBy(3)), HOUR);
         assertThat(server.requests()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"AS64496 ; a name", "{\"asn\":64496,\"rir\":\"ripencc\"}"})
+    void saysWhereAutonomousSystemsBelong(String line) {
+        assertThatThrownBy(() -> inFile(line.getBytes(StandardCharsets.UTF_8))).hasMessageContaining("asn:NUMBER");
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weir.node.state.PublicAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * @param changes collects the lines for the audit log
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Call(Optional<Login> caller, String address, byte[] body, Catalog.Site site, List<String> changes) {
+record Call(Optional<Login> caller, String address, byte[] body, PublicAddress site, List<String> changes) {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -11,9 +11,9 @@ import io.weir.config.model.RequestKey;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match.FieldMatch;
 import io.weir.node.budget.BudgetPolicy;
+import io.weir.node.state.PublicAddress;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.support.ContractSource;
-import java.net.URI;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -45,17 +45,6 @@ final class Catalog {
     private final Map<String, ObjectNode> files = new HashMap<>();
 
     private final Map<String, List<ApiDocument>> documents = new ConcurrentHashMap<>();
-
-    /** Where a customer has reached the portal. {@code port} has its colon, or is empty. */
-    record Site(String scheme, String host, String port, String listener) {
-        static Site of(URI url, String listener) {
-            return new Site(url.getScheme(), url.getHost(), url.getPort() < 0 ? "" : ":" + url.getPort(), listener);
-        }
-
-        String origin() {
-            return scheme + "://" + host + port;
-        }
-    }
 
     /**
      * A route, or a version of an API.
@@ -283,28 +272,14 @@ final class Catalog {
     }
 
     /** Where the customers of the portal reach each route. */
-    Function<Entry, String> origins(PortalPolicy portal, Site site) {
+    Function<Entry, String> origins(PortalPolicy portal, PublicAddress site) {
         return entry -> portal.apiUrl().orElseGet(() -> origin(entry, site));
     }
 
     /** That of the portal, unless the route requires another host or listener. */
-    private String origin(Entry entry, Site site) {
+    private String origin(Entry entry, PublicAddress site) {
         List<String> hosts = entry.match.possibleHosts();
-        String host = hosts.isEmpty()
-                        || hosts.stream()
-                                .anyMatch(one -> one.equals(site.host)
-                                        || one.startsWith("*") && site.host.endsWith(one.substring(1)))
-                ? site.host
-                : hosts.stream()
-                        .filter(one -> !one.startsWith("*"))
-                        .findFirst()
-                        .orElse(hosts.get(0).replace("*", "api"));
-        List<String> listeners = entry.match.listeners();
-        return configuration.listeners().stream()
-                .filter(listener -> listeners.contains(listener.name()) && !listeners.contains(site.listener))
-                .findFirst()
-                .map(listener -> (listener.tls().isPresent() ? "https://" : "http://") + host + ":"
-                        + listener.address().port())
-                .orElse(site.scheme + "://" + host + site.port);
+        String host = site.hostAmong(hosts).orElseGet(() -> hosts.get(0).replace("*", "api"));
+        return site.originOf(entry.match, host, configuration.listeners());
     }
 }

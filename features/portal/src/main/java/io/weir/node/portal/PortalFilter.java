@@ -5,6 +5,7 @@ import io.weir.config.model.Credential;
 import io.weir.node.browser.decide.BrowserPolicy;
 import io.weir.node.browser.decide.CsrfRules;
 import io.weir.node.state.DryRun;
+import io.weir.node.state.PublicAddress;
 import io.weir.node.support.Failures;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ClientResponse;
@@ -228,15 +229,11 @@ final class PortalFilter implements Filter {
         return exchange.await(done, Supplier::get);
     }
 
-    private Catalog.Site site(FilterContext exchange) {
+    private PublicAddress site(FilterContext exchange) {
         RequestHead head = exchange.head();
         return oidc.flatMap(Credential.Oidc::baseUrl)
-                .map(url -> Catalog.Site.of(url, head.listener()))
-                .orElseGet(() -> new Catalog.Site(
-                        exchange.isSecure() ? "https" : "http",
-                        head.text(head.hostStart(), head.hostEnd()),
-                        head.text(head.hostEnd(), head.authorityEnd()),
-                        head.listener()));
+                .map(url -> PublicAddress.of(url, head.listener()))
+                .orElseGet(() -> PublicAddress.of(exchange));
     }
 
     private static Outcome deny(FilterContext exchange, Problem problem) {

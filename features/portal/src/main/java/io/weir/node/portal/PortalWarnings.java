@@ -4,6 +4,7 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.node.state.PublicAddress;
 import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,16 +59,16 @@ final class PortalWarnings {
     }
 
     /** Where customers may reach the portal, the most likely first. Empty if its host is unknown. */
-    private static Stream<Catalog.Site> sites(Route route, Optional<URI> baseUrl, GatewayConfig configuration) {
+    private static Stream<PublicAddress> sites(Route route, Optional<URI> baseUrl, GatewayConfig configuration) {
         List<String> only = route.match().listeners();
         return configuration.listeners().stream()
                 .filter(listener -> only.isEmpty() || only.contains(listener.name()))
-                .flatMap(listener -> baseUrl.map(url -> Stream.of(Catalog.Site.of(url, listener.name())))
+                .flatMap(listener -> baseUrl.map(url -> Stream.of(PublicAddress.of(url, listener.name())))
                         .orElseGet(() -> route.match().possibleHosts().stream()
                                 .filter(host -> !host.startsWith("*"))
                                 .flatMap(host -> Stream.of(
-                                        new Catalog.Site("https", host, "", listener.name()),
-                                        new Catalog.Site(
+                                        new PublicAddress("https", host, "", listener.name()),
+                                        new PublicAddress(
                                                 listener.tls().isPresent() ? "https" : "http",
                                                 host,
                                                 ":" + listener.address().port(),

@@ -415,7 +415,7 @@ class ClusterBillsTest {
 
     @Test
     @Order(7)
-    void theExternalIdOutlastsASecondSignUpAndARestore() {
+    void theContactOutlastsASecondSignUpAndARestore() {
         Node node = nodes.get(0);
         String name = Consumer.SIGNED_UP_PREFIX + "a".repeat(Consumer.SIGNED_UP_DIGITS);
         node.store("{'name':'" + name + "','plan':'gold','external-id':'cus_1'}");
@@ -433,6 +433,12 @@ class ClusterBillsTest {
         assertThat(node.page(MAY, "u", 1).lines())
                 .extracting(Bill.Line::externalId)
                 .containsExactly("cus_2");
+
+        node.store("{'name':'vanished','plan':'gold','metadata':{'email':'v@example.com'}}");
+        node.request("vanished", "/sold", true, 200, 1);
+        node.log.write(Command.of(
+                Rows.of(StoredConsumers.TABLE, Rows.Op.PUT, List.of(new Row(Ledger.key("cvanished"), Row.NONE)))));
+        assertThat(node.page(MAY, "v", 1).lines()).extracting(Bill.Line::email).containsExactly("v@example.com");
     }
 
     @Test

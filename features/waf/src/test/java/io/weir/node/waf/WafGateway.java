@@ -31,6 +31,7 @@ final class WafGateway implements AutoCloseable {
     final TestGateway gateway;
     private final AtomicReference<List<Policy>> live = new AtomicReference<>(List.of());
     private volatile @Nullable RuleMatches last;
+    private volatile String judged = "";
 
     /** @param policies a line for each, with its name and its fields */
     WafGateway(String policies) {
@@ -41,7 +42,10 @@ final class WafGateway implements AutoCloseable {
             live.set(snapshot.document().policies());
             firewall.revisionChanged();
         });
-        gateway.observe(record -> last = record.ruleMatches);
+        gateway.observe(record -> {
+            last = record.ruleMatches;
+            judged = (record.isTurnedAway() ? "turned away, " : "passed on, ") + record.blame();
+        });
     }
 
     String document(String lines) {
@@ -79,6 +83,12 @@ final class WafGateway implements AutoCloseable {
     RuleMatches matches() {
         gateway.awaitLoops();
         return Objects.requireNonNull(last);
+    }
+
+    /** What bills and bans make of the last request. */
+    String judged() {
+        gateway.awaitLoops();
+        return judged;
     }
 
     String forwardedBody() {

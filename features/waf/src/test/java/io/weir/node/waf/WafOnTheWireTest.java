@@ -114,6 +114,7 @@ final class WafOnTheWireTest {
     @Test
     void aRedirectCannotAddHeaders() {
         WireMessage response = waf.get("/own?to=a%0d%0aX:%20y");
+        assertThat(waf.judged()).isEqualTo("turned away, CLIENT");
         assertThat(response.status()).isEqualTo(302);
         assertThat(response.field("Location")).contains("https://example.com/a%0D%0AX:%20y");
     }
@@ -293,6 +294,7 @@ final class WafOnTheWireTest {
         assertThat(waf.get("/leaks", leak).problem()).isEqualTo("waf-denied");
         assertThat(waf.get("/leaks", leak, "Accept-Encoding: gzip").problem()).isEqualTo("waf-denied");
         assertThat(waf.matches().outcome()).isEqualTo("response-denied");
+        assertThat(waf.judged()).isEqualTo("passed on, GATEWAY");
         assertThat(waf.matches().attack()).isFalse();
     }
 

@@ -49,10 +49,10 @@ public record GuardedRoute(
     /** @param hasPortal without one, a rule is taken to name customers only if it is that of a plan or has their group */
     public GuardedRoute withCustomers(RouteDescription route, boolean hasPortal) {
         Set<String> rules = route.policies(Policy.Authorize.class)
-                .filter(policy -> !policy.name().equals(Plan.UNSOLD))
                 .filter(policy -> Policy.isImplied(policy.name())
-                        || policy.rule().has(new AccessRule.Group(Consumer.SIGNED_UP_GROUP)::equals)
-                        || hasPortal && policy.rule().requiresIdentity())
+                        ? Plan.admitsCustomers(policy)
+                        : policy.rule().has(new AccessRule.Group(Consumer.SIGNED_UP_GROUP)::equals)
+                                || hasPortal && policy.rule().requiresIdentity())
                 .map(Policy::name)
                 .collect(Collectors.toSet());
         return new GuardedRoute(guards, opens, reading, rules, route.needsRuleForCustomers());

@@ -7,6 +7,7 @@ import io.weir.node.auth.token.IdentityProviders.FetchCounters;
 import io.weir.node.state.CallContext;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.Claims;
@@ -36,8 +37,6 @@ final class Introspector implements TokenValidator {
     /** Limit on concurrent calls. */
     private static final int MAX_CONCURRENT_CALLS = 1_000;
 
-    private static final long QUIET_NANOS = 10_000_000_000L;
-
     private static final class Refusal extends TokenCache.Entry {
         private final long untilSeconds;
         private final Outcome.Bad outcome;
@@ -59,7 +58,7 @@ final class Introspector implements TokenValidator {
     private final TokenCache<Refusal> inactive = new TokenCache<>(REFUSALS_REMEMBERED);
     private final Map<ByteBuffer, List<Consumer<Outcome>>> pending = new ConcurrentHashMap<>();
     private final AtomicInteger activeCalls = new AtomicInteger();
-    private volatile long quietUntil;
+    private final LogThrottle failures = new LogThrottle();
 
     Introspector(Credential.Introspection policy, ProviderClient calls, TokenClock clock, FetchCounters counters) {
         this.policy = policy;
@@ -68,7 +67,6 @@ final class Introspector implements TokenValidator {
         this.counters = counters;
         this.rules = new TokenRules(List.of(), new HashSet<>(policy.audience()), policy.requiredClaims(), 0, 0, "");
         this.cacheSeconds = policy.cache().toSeconds();
-        this.quietUntil = clock.nanos();
     }
 
     @Override
@@ -149,9 +147,7 @@ final class Introspector implements TokenValidator {
     }
 
     private void logFailure(String reason) {
-        long now = clock.nanos();
-        if (now - quietUntil >= 0) {
-            quietUntil = now + QUIET_NANOS;
+        if (failures.tryAcquire()) {
             LOG.warn("{} cannot introspect tokens: {}", policy.endpoint(), reason);
         }
     }
