@@ -1,12 +1,15 @@
 package io.weir.config.access;
 
+import io.weir.config.model.Credential;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
 import io.weir.config.model.Upstream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -62,6 +65,9 @@ final class BackendGains {
                 gains.add(route, others, "the route now leads to the upstream " + upstream.name());
             }
         }
+        if (checksTokensLess(route, former)) {
+            gains.add(route, List.of(), "the route accepts tokens of another age, type or algorithm");
+        }
         if (!powers(former, oldUpstreams).containsAll(powers(route, upstreams)) || isLessConfined(route, former)) {
             gains.add(route, List.of(), "the route gives other files, credentials or operations");
         } else if (!spelling(route, upstreams, gains.after).equals(spelling(former, oldUpstreams, gains.before))) {
@@ -71,6 +77,39 @@ final class BackendGains {
                     .forEach(stricter -> gains.add(
                             route, stricter, "its requests may now reach what other routes to its upstream guard"));
         }
+    }
+
+    /** Whether the two routes have an upstream or an endpoint in common. */
+    boolean shareServer(RouteDescription route, RouteDescription former) {
+        return former.upstreams().stream().anyMatch(route.upstreams()::contains)
+                || !Collections.disjoint(servers(route, upstreams), servers(former, oldUpstreams));
+    }
+
+    private static boolean checksTokensLess(RouteDescription route, RouteDescription former) {
+        return tokens(route).anyMatch(now -> {
+            List<Credential.Jwt> earlier = tokens(former)
+                    .filter(old -> !Collections.disjoint(old.issuers(), now.issuers()))
+                    .toList();
+            return !earlier.isEmpty()
+                    && earlier.stream()
+                            .noneMatch(old -> now.leeway().compareTo(old.leeway()) <= 0
+                                    && old.maxAge()
+                                            .map(most -> now.maxAge()
+                                                    .filter(age -> age.compareTo(most) <= 0)
+                                                    .isPresent())
+                                            .orElse(true)
+                                    && (old.type().isEmpty() || old.type().equals(now.type()))
+                                    && (old.keys().getClass() != now.keys().getClass()
+                                            || old.algorithms().isEmpty()
+                                            || !now.algorithms().isEmpty()
+                                                    && old.algorithms().containsAll(now.algorithms())));
+        });
+    }
+
+    private static Stream<Credential.Jwt> tokens(RouteDescription route) {
+        return route.policies(Policy.Authenticate.class)
+                .flatMap(policy -> policy.requirement().credentials().stream())
+                .flatMap(one -> one instanceof Credential.Jwt jwt ? Stream.of(jwt) : Stream.empty());
     }
 
     private Stream<List<Grant>> grantsAt(String server) {
@@ -129,17 +168,18 @@ final class BackendGains {
     }
 
     private static boolean isLessConfined(RouteDescription route, RouteDescription former) {
-        Map<Class<?>, Set<String>> now = confinements(route);
+        Map<Object, Set<String>> now = confinements(route);
         return confinements(former).entrySet().stream().anyMatch(before -> Optional.ofNullable(now.get(before.getKey()))
                 .filter(before.getValue()::containsAll)
                 .isEmpty());
     }
 
-    private static Map<Class<?>, Set<String>> confinements(RouteDescription route) {
-        Map<Class<?>, Set<String>> byKind = new HashMap<>();
+    private static Map<Object, Set<String>> confinements(RouteDescription route) {
+        Map<Object, Set<String>> byKind = new HashMap<>();
         route.allPolicies().forEach(policy -> policy.confinement()
                 .ifPresent(names -> byKind.computeIfAbsent(policy.getClass(), any -> new HashSet<>())
                         .addAll(names)));
+        route.allPolicies().forEach(policy -> byKind.putAll(policy.allowedByCaller()));
         return byKind;
     }
 

@@ -122,6 +122,11 @@ public record Caller(
         return new Caller(role, name, groups, plan, kept, issuers, attributes);
     }
 
+    /** The same caller with only one key, which has these scopes. */
+    Caller withKey(CredentialType type, List<String> scopes) {
+        return new Caller(role, name, groups, plan, Map.of(type, Set.of(Set.copyOf(scopes))), issuers, attributes);
+    }
+
     /** The same caller with a name that no rule has. */
     Caller unnamed() {
         return name.isEmpty() || Consumer.hasSignedUp(name)

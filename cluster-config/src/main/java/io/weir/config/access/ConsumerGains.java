@@ -1,9 +1,12 @@
 package io.weir.config.access;
 
 import io.weir.config.access.Condition.Kind;
+import io.weir.config.expression.Variables;
+import io.weir.config.model.AccessRule;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
+import io.weir.config.model.Policy;
 import io.weir.protocol.admin.AccessReport.Gain;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +29,8 @@ final class ConsumerGains {
     private final Instant now;
     private final Map<List<Grant>, List<String>> byGrants = new LinkedHashMap<>();
     private final Set<String> named;
+    /** Whether an expression or a list of models can tell consumers by their names, so that another name may be a gain. */
+    private final boolean readsNames;
 
     /** The names of those that are now the first caller, and were the others. */
     private final Map<List<Caller>, List<String>> alike = new LinkedHashMap<>();
@@ -43,6 +48,13 @@ final class ConsumerGains {
                 .flatMap(condition -> condition.values().stream())
                 .map(Condition.Value::text)
                 .collect(Collectors.toSet());
+        readsNames = gains.after.config().policies().stream()
+                .anyMatch(policy -> !policy.allowedByCaller().isEmpty()
+                        || policy instanceof Policy.Authorize authorize
+                                && authorize
+                                        .rule()
+                                        .has(rule -> rule instanceof AccessRule.Cel cel
+                                                && cel.variables().contains(Variables.CONSUMER)));
     }
 
     static void compare(AccessGains gains, Instant now) {
@@ -85,7 +97,12 @@ final class ConsumerGains {
             }
             Caller caller = Caller.of(consumer, now);
             Caller stranger = Caller.undeclared(consumer.name());
-            Optional<Consumer> renamed = former == null ? holderOfAllKeys(consumer, holders) : Optional.empty();
+            Optional<Consumer> renamed =
+                    former == null && !readsNames ? holderOfAllKeys(consumer, holders) : Optional.empty();
+            Optional.ofNullable(former).or(() -> renamed).ifPresent(earlier -> compareKeys(consumer, earlier));
+            if (former != null && former.disabled() && !consumer.tokens().containsAll(former.tokens())) {
+                note(consumer.name(), stranger, Caller.ANONYMOUS);
+            }
             if (renamed.isPresent()) {
                 note(consumer.name(), caller.withOnly(KEYS), Caller.of(renamed.get(), now));
                 note(consumer.name(), caller.withOnly(EnumSet.complementOf(EnumSet.copyOf(KEYS))), stranger);
@@ -117,6 +134,45 @@ final class ConsumerGains {
                         reached);
             }
         }));
+    }
+
+    /** Whoever has one key does not have the others. */
+    private void compareKeys(Consumer consumer, Consumer former) {
+        if (consumer.disabled() || former.disabled()) {
+            return;
+        }
+        Map<List<?>, Key> earlier = keys(former);
+        keys(consumer).forEach((id, key) -> {
+            Key old = earlier.getOrDefault(id, key);
+            if (!old.equals(key)) {
+                boolean sooner = old.notBefore.isAfter(now) && old.notBefore.isAfter(key.notBefore);
+                note(
+                        consumer.name(),
+                        Caller.of(consumer, now).withKey(key.type, key.scopes),
+                        sooner ? Caller.ANONYMOUS : Caller.of(former, now).withKey(old.type, old.scopes));
+            }
+        });
+    }
+
+    private record Key(Login.CredentialType type, List<String> scopes, Instant notBefore) {}
+
+    private static Map<List<?>, Key> keys(Consumer consumer) {
+        Map<List<?>, Key> all = new HashMap<>();
+        consumer.apiKeys()
+                .forEach(key -> all.put(
+                        List.of(key.sha256()),
+                        new Key(
+                                Login.CredentialType.API_KEY,
+                                key.scopes(),
+                                key.notBefore().orElse(Instant.MIN))));
+        consumer.signatureKeys()
+                .forEach(key -> all.put(
+                        List.of(key.id(), key.material()),
+                        new Key(
+                                Login.CredentialType.SIGNATURE,
+                                key.scopes(),
+                                key.notBefore().orElse(Instant.MIN))));
+        return all;
     }
 
     /** The one consumer that had all its API keys. Whoever has them gains only what that consumer lacked. */

@@ -16,6 +16,7 @@ final class RouteGains {
     private static final String OTHER_REQUESTS = "the route matches other requests";
 
     private final AccessGains gains;
+    private final BackendGains backends;
 
     /** By the present name. */
     private final Map<String, RouteDescription> formers = new HashMap<>();
@@ -25,13 +26,13 @@ final class RouteGains {
 
     private RouteGains(AccessGains gains) {
         this.gains = gains;
+        backends = new BackendGains(gains);
     }
 
     static void compare(AccessGains gains) {
         RouteGains routes = new RouteGains(gains);
         routes.pair();
-        BackendGains backends = new BackendGains(gains);
-        gains.after.routes().forEach(route -> routes.compare(route, backends));
+        gains.after.routes().forEach(routes::compareRoute);
         routes.compareOrder();
         routes.compareSuccessors();
     }
@@ -56,7 +57,7 @@ final class RouteGains {
         gone.values().forEach(route -> vacated.add(withDefaultPaths(route)));
     }
 
-    private void compare(RouteDescription route, BackendGains backends) {
+    private void compareRoute(RouteDescription route) {
         RouteDescription former = formers.get(route.name());
         if (former == null) {
             gains.add(route, List.of(), "the route is new");
@@ -135,7 +136,7 @@ final class RouteGains {
     }
 
     private static boolean isAtLeastAsOpen(Route.Match match, Route.Match former) {
-        return RoutePaths.hasAll(match.methods(), former.methods())
+        return RoutePaths.hasAllMethods(match, former)
                 && RoutePaths.hasAll(match.listeners(), former.listeners())
                 && RoutePaths.hasAll(match.extras().addresses(), former.extras().addresses());
     }
@@ -180,11 +181,11 @@ final class RouteGains {
         }
     }
 
-    /** That matters if the requests reach the same upstream, or did not reach any. */
+    /** That matters if the requests reach the same upstream or endpoint, or did not reach any. */
     private void takesOver(RouteDescription route, RouteDescription former) {
         boolean shielded = !former.forwards()
                 && (route.forwards() || route.route().flatMap(Route::files).isPresent());
-        if (shielded || former.upstreams().stream().anyMatch(route.upstreams()::contains)) {
+        if (shielded || backends.shareServer(route, former)) {
             Grant place = Grant.ANYONE.with(Access.place(former.match()));
             gains.add(
                     route,

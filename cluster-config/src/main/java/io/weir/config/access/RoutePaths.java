@@ -124,7 +124,7 @@ final class RoutePaths {
                 && match.extras().sites().isEmpty()
                 && isPrefixOf(match, other)
                 && hasAll(match.hosts(), other.hosts())
-                && hasAll(match.methods(), other.methods())
+                && hasAllMethods(match, other)
                 && hasAll(match.listeners(), other.listeners());
     }
 
@@ -148,5 +148,13 @@ final class RoutePaths {
                 && !other.isLocal()
                 && (other.hosts().isEmpty() && !match.hosts().isEmpty()
                         || match.hosts().equals(other.hosts()) && longer);
+    }
+
+    /** With strict methods, a route loses HEAD and the requests that it would answer with 405. */
+    static boolean hasAllMethods(Match match, Match other) {
+        return hasAll(match.methods(), other.methods())
+                && (match.methods().isEmpty()
+                        || !match.extras().strictMethods()
+                        || other.extras().strictMethods());
     }
 }

@@ -43,6 +43,19 @@ public final class AffectedRoutes {
         return names.size() > MAX ? List.of(ALL) : List.copyOf(names);
     }
 
+    /** Also the routes that authenticate, if a consumer has changed. */
+    public static List<String> withCallers(GatewayConfig before, GatewayConfig after) {
+        List<String> routes = between(before, after);
+        if (routes.contains(ALL) || before.consumers().equals(after.consumers())) {
+            return routes;
+        }
+        Set<String> names = new TreeSet<>(routes);
+        RouteDescription.of(after).stream()
+                .filter(route -> route.has(Policy.Authenticate.class))
+                .forEach(route -> names.add(route.name()));
+        return names.size() > MAX ? List.of(ALL) : List.copyOf(names);
+    }
+
     /** @param affected a result of {@link #between} */
     public static boolean includeAny(List<String> affected, List<String> routes) {
         return affected.contains(ALL) || !Collections.disjoint(affected, routes);

@@ -18,6 +18,7 @@ public final class PlanChanges {
     public static List<String> warnings(GatewayConfig before, GatewayConfig after) {
         return Stream.of(
                         ofRoutes(before, after),
+                        repriced(before, after),
                         ofUnits(before, after),
                         ofRemoved(before, after),
                         ofConsumers(before, after))
@@ -93,5 +94,27 @@ public final class PlanChanges {
 
     private static String plan(Consumer consumer) {
         return consumer.plan().orElse("");
+    }
+
+    /** Warnings for a change that alters what customers owe for the days before it. */
+    public static List<String> repriced(GatewayConfig live, GatewayConfig next) {
+        Map<String, Plan.Price> before = Plan.prices(live.plans());
+        Map<String, Plan.Price> after = Plan.prices(next.plans());
+        if (after.isEmpty() && !before.isEmpty()) {
+            return List.of("no plan has a price any more, so requests are no longer counted for a bill");
+        }
+        if (!before.isEmpty()
+                && !live.defaults().currency().equals(next.defaults().currency())) {
+            return List.of(
+                    "the new currency and its prices apply to the whole bill of this month; no amount is converted");
+        }
+        return after.entrySet().stream()
+                .filter(plan ->
+                        !before.getOrDefault(plan.getKey(), plan.getValue()).equals(plan.getValue()))
+                .map(
+                        plan -> "the new price of plan " + plan.getKey()
+                                + " applies to the whole of this month. To keep the old price for its customers, add another plan")
+                .sorted()
+                .toList();
     }
 }

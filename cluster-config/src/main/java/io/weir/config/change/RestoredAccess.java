@@ -62,6 +62,9 @@ public final class RestoredAccess {
                 .flatMap(consumer -> grants(consumer, revoked))
                 .filter(grant -> grant.isValidAt(now))
                 .forEach(grant -> open.put(grant.id, grant));
+        consumers.before().stream()
+                .filter(consumer -> revoked.consumer.test(consumer.name()))
+                .forEach(consumer -> addEscapes(consumer, consumers.after(), revoked));
         consumers.before().stream().flatMap(consumer -> grants(consumer, NONE)).forEach(grant -> {
             Grant again = open.remove(grant.id);
             if (again != null && !grant.isValidAt(now)) {
@@ -69,6 +72,23 @@ public final class RestoredAccess {
             }
         });
         addPolicies(live, next);
+    }
+
+    /** A revocation goes by the name, so it does not follow the credentials that leave a revoked consumer. */
+    private void addEscapes(Consumer consumer, List<Consumer> after, Revoked revoked) {
+        grants(consumer, NONE)
+                .filter(grant -> grant.id.get(0).equals(SECRET))
+                .flatMap(grant -> Stream.ofNullable(open.remove(grant.id)))
+                .forEach(restored::add);
+        consumer.tokens().stream()
+                .filter(token -> !revoked.consumer.test(token.subject())
+                        && after.stream()
+                                .noneMatch(next -> next.tokens().contains(token) && revoked.consumer.test(next.name())))
+                .forEach(token -> restored.add(new Grant(
+                        List.of(SECRET, token),
+                        "",
+                        "make the tokens for " + token.subject() + " of the revoked " + consumer.name()
+                                + " valid again")));
     }
 
     private void addPolicies(GatewayConfig live, GatewayConfig next) {

@@ -4,9 +4,10 @@ import io.weir.config.model.BilledUnits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.RouteDescription;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /** A route of a plan whose requests are another number of units after a change. A route that is new in its plans had one unit. */
 public record UnitChange(RouteDescription route, BilledUnits before, boolean isNew) {
@@ -16,13 +17,19 @@ public record UnitChange(RouteDescription route, BilledUnits before, boolean isN
         if (!Plan.areBilled(after.plans())) {
             return List.of();
         }
-        Map<String, BilledUnits> known = RouteDescription.of(before).stream()
+        // A route keeps its name, or else its match.
+        Map<Object, BilledUnits> known = new HashMap<>();
+        RouteDescription.of(before).stream()
                 .filter(route -> !route.plans().isEmpty())
-                .collect(Collectors.toMap(RouteDescription::name, RouteDescription::units));
+                .forEach(route -> {
+                    known.put(route.name(), route.units());
+                    known.putIfAbsent(route.match(), route.units());
+                });
         return RouteDescription.of(after).stream()
                 .filter(route -> !route.plans().isEmpty())
-                .map(route -> new UnitChange(
-                        route, known.getOrDefault(route.name(), BilledUnits.ONE), !known.containsKey(route.name())))
+                .map(route -> Optional.ofNullable(known.getOrDefault(route.name(), known.get(route.match())))
+                        .map(units -> new UnitChange(route, units, false))
+                        .orElseGet(() -> new UnitChange(route, BilledUnits.ONE, true)))
                 .filter(change -> !change.before.equals(change.route.units()))
                 .toList();
     }

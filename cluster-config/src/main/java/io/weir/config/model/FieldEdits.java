@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Header edits, applied in the order remove, set, add.
@@ -37,6 +38,7 @@ public record FieldEdits(
 
     /** Whether they give the backend a secret, or a header whose name suggests a credential. */
     public boolean setsCredential() {
-        return !secrets.isEmpty() || set.keySet().stream().anyMatch(Uses::isCredential);
+        return !secrets.isEmpty()
+                || Stream.concat(set.keySet().stream(), add.keySet().stream()).anyMatch(Uses::isCredential);
     }
 }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What the consumers with this {@code plan} may use. The reader turns all plans into policies of their routes, whose names begin with
@@ -54,6 +55,14 @@ public record Plan(
     /** Whether there are bills. They cover all plans as soon as one has a price. */
     public static boolean areBilled(List<Plan> plans) {
         return plans.stream().anyMatch(plan -> plan.price.isPresent());
+    }
+
+    /** By the name of each plan; empty unless they {@link #areBilled}. */
+    public static Map<String, Price> prices(List<Plan> plans) {
+        return areBilled(plans)
+                ? plans.stream().collect(Collectors.toMap(Plan::name, plan -> plan.price()
+                        .orElse(Price.FREE)))
+                : Map.of();
     }
 
     /** The limit that counts its rate and quota, by consumer. */

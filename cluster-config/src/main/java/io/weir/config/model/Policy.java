@@ -81,6 +81,16 @@ public interface Policy {
         return Optional.empty();
     }
 
+    /** As {@link #confinement}, for the callers that have a list of their own, by a text that names them. */
+    default Map<String, Set<String>> allowedByCaller() {
+        return Map.of();
+    }
+
+    /** What it makes requests cost in all budgets of their route, as a value to compare. */
+    default Optional<?> pricing() {
+        return Optional.empty();
+    }
+
     /** How it changes the method or path that backends get. Another text may reach what other routes guard. */
     default Optional<String> retargeting() {
         return Optional.empty();

@@ -95,6 +95,16 @@ public record RewritePolicy(
                 .filter(any -> request.method.isPresent() || request.path.isPresent());
     }
 
+    /** Whether it gives the backend a secret, or a fixed header or parameter whose name suggests a credential. */
+    public boolean setsCredential() {
+        return !request.secrets.isEmpty()
+                || Stream.of(request.headers, request.query)
+                        .flatMap(edits -> Stream.concat(edits.set.entrySet().stream(), edits.add.entrySet().stream()))
+                        .anyMatch(edit -> edit.getValue().variables().findAny().isEmpty()
+                                && (Uses.isCredential(edit.getKey())
+                                        || edit.getKey().matches("(?i)key|token")));
+    }
+
     /** All request and response templates. */
     public Stream<Template> templates() {
         Stream<Template> requests = Stream.concat(

@@ -185,17 +185,19 @@ public record RouteDescription(
         return all;
     }
 
-    /** Whether its backends get credentials of the gateway. */
-    public boolean sendsCredentials(List<Upstream> all) {
-        Set<String> own = upstreams();
-        Stream<FieldEdits> ofPolicies = allPolicies().stream()
-                .flatMap(policy -> policy instanceof Policy.Headers headers
-                        ? Stream.of(headers.request())
-                        : policy instanceof RewritePolicy rewrite
-                                ? Stream.of(rewrite.request().secrets())
-                                : Stream.empty());
-        return all.stream().anyMatch(upstream -> upstream.credentials().isPresent() && own.contains(upstream.name()))
-                || Stream.concat(ofPolicies, branches().stream().flatMap(branch -> branch.requestEdits().stream()))
+    /**
+     * Whether its backends get credentials of the gateway.
+     *
+     * @param withCredentials see {@link GatewayConfig#upstreamsWithCredentials}
+     */
+    public boolean sendsCredentials(Set<String> withCredentials) {
+        return !withCredentials.isEmpty() && upstreams().stream().anyMatch(withCredentials::contains)
+                || allPolicies().stream()
+                        .anyMatch(policy -> policy instanceof Policy.Headers headers
+                                ? headers.request().setsCredential()
+                                : policy instanceof RewritePolicy rewrite && rewrite.setsCredential())
+                || branches().stream()
+                        .flatMap(branch -> branch.requestEdits().stream())
                         .anyMatch(FieldEdits::setsCredential);
     }
 

@@ -6,9 +6,12 @@ import io.weir.config.OwnKinds;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(OwnKinds.class)
 class RestoredAccessTest {
@@ -79,5 +82,20 @@ class RestoredAccessTest {
                         text("plan: a", "keys, net", "10.0.0.2"),
                         text("plan: a", policies, denied)))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"api-keys: [{ sha256: KEY }]", "jwt: [{ issuer: idp, subject: s }]"})
+    void reportsACredentialThatLeavesARevokedConsumer(String credential) {
+        String live = text(credential, "keys", "10.0.0.0/8");
+        Function<String, List<String>> after = next -> new RestoredAccess(
+                        model(live),
+                        model(next),
+                        new RestoredAccess.Revoked("acme"::equals, hash -> false, id -> false),
+                        Instant.EPOCH)
+                .credentials();
+        assertThat(after.apply(live.replace("acme", "other"))).hasSize(1);
+        assertThat(after.apply(live.replace("name: acme", "name: acme, groups: [g]")))
+                .isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package io.weir.node.app;
 
 import io.weir.config.change.ChangeEffects;
+import io.weir.config.change.PlanChanges;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
@@ -38,6 +39,7 @@ final class ChangeCheck {
                 ChangeEffects.between(before.document().get(), next, false, name -> false, Instant.now());
         effects.newAccess().forEach(gain -> out.println("new access to " + gain.text()));
         effects.lostCounts().forEach(line -> out.println("warning: " + line));
+        PlanChanges.warnings(before.document().get(), next).forEach(line -> out.println("warning: " + line));
         if (effects.newAccess().isEmpty()) {
             out.println("Nobody gains access.");
         }

@@ -3,6 +3,7 @@ package io.weir.node.backup;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.change.PlanChanges;
 import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
@@ -84,7 +85,7 @@ public final class ClusterBackup implements BackupService {
         log = ClusterLog.get(system);
         pausedNanos = log.clock().nanos() - PAUSE_AGAIN_NANOS;
         blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        tables = new TableBackup(log, blocking);
+        tables = new TableBackup(log, () -> config.newest().document(), blocking);
     }
 
     @Override
@@ -205,6 +206,7 @@ public final class ClusterBackup implements BackupService {
                 access.compareWith(wanted);
                 undone.addAll(access.actions());
             }
+            PlanChanges.warnings(base.document(), wanted).forEach(warning -> undone.add("change plans: " + warning));
             ConfigDiff.removedKeys(base.document(), wanted)
                     .forEach(key -> undone.add("delete the API key " + key.key() + " of " + key.consumer()));
         }
@@ -235,11 +237,19 @@ public final class ClusterBackup implements BackupService {
                             ? CompletableFuture.completedFuture(outcome)
                             : write(removalOf(plan.beforeRevision)).thenApply(done -> outcome))
                     .thenApply(this::accepted)
-                    .thenCompose(accepted -> write(new Command(List.of(), plan.afterRevision, drops))
+                    .thenCompose(accepted -> write(
+                                    new Command(List.of(), plan.afterRevision, drops).plus(ofEndingRevocations()))
                             // An empty command only collects the confirmations.
                             .thenCompose(done -> log.writeAndReport(Command.of(List.of())))
                             .thenApply(ReplicationResult::missing)
                             .thenApply(missing -> report(accepted, missing)));
+        }
+
+        private List<Rows> ofEndingRevocations() {
+            return plan.afterRevision.stream()
+                    .filter(change -> change.set().equals(RestorePlan.REVOCATIONS))
+                    .flatMap(change -> revocations.rowsWith(change).stream())
+                    .toList();
         }
 
         /** Nodes that have just started are slow. The repetition of a change that has become live is accepted. */

@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.AdminException;
 import io.weir.node.audit.AuditRows;
 import io.weir.node.cluster.ClusterLog;
@@ -18,13 +19,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Restores the tables of the log, one page at a time. Thread-safe, never blocks. */
 final class TableBackup {
     private final ClusterLog log;
+    private final Supplier<GatewayConfig> config;
     private final Executor blocking;
 
-    TableBackup(ClusterLog log, Executor blocking) {
+    TableBackup(ClusterLog log, Supplier<GatewayConfig> config, Executor blocking) {
+        this.config = config;
         this.log = log;
         this.blocking = blocking;
     }
@@ -89,11 +93,20 @@ final class TableBackup {
         CompletionStage<?> written = dryRun || difference.puts().isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : write(new Command(
-                        List.of(),
-                        QuotaRows.isTable(page.table()) ? List.of(QuotaRows.reset()) : List.of(),
-                        List.of(Rows.of(page.table(), Rows.Op.PUT, difference.puts()))));
+                                List.of(),
+                                QuotaRows.isTable(page.table()) ? List.of(QuotaRows.reset()) : List.of(),
+                                List.of(Rows.of(page.table(), Rows.Op.PUT, difference.puts())))
+                        .plus(alongWith(page.table(), difference.puts())));
         return written.thenCompose(
                 done -> more ? replace(page, end, dryRun, sum) : CompletableFuture.completedFuture(sum));
+    }
+
+    private List<Rows> alongWith(String table, List<Row> replaced) {
+        return BackupRules.ALL.stream()
+                .flatMap(rules -> rules
+                        .alongWith(table, replaced, config.get(), log.clock().instant())
+                        .stream())
+                .toList();
     }
 
     /** Waits for all nodes, so that none falls behind. */

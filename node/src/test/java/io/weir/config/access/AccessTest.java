@@ -604,4 +604,32 @@ class AccessTest {
         assertThat(effects(plans.formatted("day"), plans.formatted("month")).lostCounts())
                 .containsExactly("the counts of the quota of the plan b start anew, because the period changes");
     }
+
+    /** Each change serves a request that was denied. {@code A>B} replaces a text: first for both versions, then for the new one. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "scopes: [write]}>scopes: [write]}, {sha256: CC, scopes: [read]} | scopes: [read]>scopes: [read, write]",
+                "scopes: [write]}>scopes: [write], not-before: '2030-01-01T00:00:00Z'} | 2030>2026",
+                "name: bob,>name: bob, disabled: true, jwt: [{issuer: 'https://id.test', subject: s}], | jwt: [{issuer: 'https://id.test', subject: s}],>",
+                "consumer.metadata.tier == \"gold\">consumer.name.startsWith(\"int\") | name: ann,>name: int-ann,",
+                "audience: api>audience: api, leeway: 1s | leeway: 1s>leeway: 5m",
+                "9002>9001 | path: /reports>path: /reports, methods: [GET]",
+                "path: /orders/admin/**>path: /orders/admin/**, methods: [GET] | methods: [GET]>methods: [GET], strict-methods: true",
+                "budget: {key: route, balance: 5, prices: {m: {input: 1, output: 1}}}>MODELS | models: [small]>models: [small, big]",
+                "budget: {key: route, balance: 5, prices: {m: {input: 1, output: 1}}}>MODELS | consumers: [{name: bob>consumers: [{name: ann"
+            })
+    void lessObviousChangesAreGains(String both, String change) {
+        String before = edited(both.split(">", -1))
+                .replace("CC", "cc".repeat(32))
+                .replace(
+                        "MODELS",
+                        "models: {routes: [{model: '*', to: app}], consumers: [{name: bob, models: [small]}]}");
+        String[] edit = change.split(">", -1);
+        assertThat(before).contains(edit[0]);
+        assertThat(effects(before, before.replace(edit[0], edit[1])).newAccess())
+                .isNotEmpty();
+    }
 }

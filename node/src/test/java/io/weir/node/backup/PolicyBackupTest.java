@@ -2,6 +2,7 @@ package io.weir.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
@@ -43,7 +44,7 @@ class PolicyBackupTest {
     void aRestoreAddsWhatIsMissingAndFreesNothing(@TempDir Path folder) {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
             ClusterLog log = ClusterLog.get(cluster.system(0));
-            TableBackup backup = new TableBackup(log, Runnable::run);
+            TableBackup backup = new TableBackup(log, () -> GatewayConfig.EMPTY, Runnable::run);
             ClusterState state = new ClusterPolicyStates(cluster.system(0), FakePorts.NO_LIMITS, InstantSource.system())
                     .of(new Named("p"));
             long room = (SAVED + 2L) * (VALUE_BYTES + ClusterRecords.OVERHEAD_BYTES);

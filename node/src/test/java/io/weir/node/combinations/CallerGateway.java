@@ -83,11 +83,13 @@ final class CallerGateway implements AutoCloseable {
         return file("users", name + ":$2y$04$" + "a".repeat(21) + "e" + "a".repeat(31) + "\n");
     }
 
-    /** Each response has its number. The request chooses its status and its cost. */
+    /** Each response has its number. The request chooses its status, its cost and its Cache-Control. */
     private static String respond(WireMessage request) {
         String body = "{\"access_token\":\"t" + RESPONSES.incrementAndGet()
-                + "\",\"token_type\":\"bearer\",\"expires_in\":600}";
-        return "HTTP/1.1 " + request.field("Status").orElse("200") + " Any\r\nCache-Control: max-age=600\r\nX-Cost: "
+                + "\",\"token_type\":\"bearer\",\"expires_in\":600,\"zero\":0}";
+        return "HTTP/1.1 " + request.field("Status").orElse("200")
+                + " Any\r\nContent-Type: application/json\r\nCache-Control: "
+                + request.field("Control").orElse("max-age=600") + "\r\nX-Cost: "
                 + request.field("Cost").orElse("n/a") + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
     }
 

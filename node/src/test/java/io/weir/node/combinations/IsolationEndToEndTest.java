@@ -121,6 +121,35 @@ class IsolationEndToEndTest {
                 "",
                 "policies: [token, b#], portal: { realm: r#, plans: [free] }",
                 number -> gateway.statuses(TIMES, "/" + number + "/api/plan", gateway.bearer("bob"))));
+        all.add(new Cause(
+                "a policy hides a backend's 500",
+                "rewrite: { response: [{ when: { status: 5xx }, status: 410 }] }",
+                "policies: [key, b#, p#], to: app",
+                number -> asBob(number, "/a", "Status: 500")));
+        all.add(new Cause(
+                "a backend rejects the key in a parameter",
+                "rewrite: { request: { query: { set: { api_key: ours } } } }",
+                "policies: [key, b#, p#], to: app",
+                number -> asBob(number, "/a", "Status: 401")));
+        all.add(new Cause(
+                "the cache has a backend's 403",
+                "cache: {}",
+                "policies: [key, b#, p#], to: keyed",
+                number -> asBob(number, "/a", "Status: 403", "Control: public, max-age=60")));
+        all.add(new Cause(
+                "a backend's 429 is replayed",
+                "idempotency: { methods: [POST] }",
+                "policies: [key, b#, p#], to: keyed",
+                number -> {
+                    try (WireClient client = gateway.client()) {
+                        for (int attempt = 0; attempt <= TIMES; attempt++) {
+                            client.send("POST /" + number + "/a HTTP/1.1\r\nHost: a\r\nKey: bob\r\nIdempotency-Key: k"
+                                            + number + "\r\nStatus: 429\r\nContent-Length: 0\r\n"
+                                            + sentBy("192.0.2." + number) + "\r\n\r\n")
+                                    .answer();
+                        }
+                    }
+                }));
         return all;
     }
 

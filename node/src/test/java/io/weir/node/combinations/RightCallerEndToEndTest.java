@@ -221,16 +221,25 @@ class RightCallerEndToEndTest {
                 """
               - { name: by-mail, authenticate: { any-of: [{ JWT, consumer: { claim: email } } }] } }
               - { name: boss, authorize: { claim: { name: email, value: ada@example.com } } }
+              - { name: required, authenticate: { any-of: [{ JWT, required-claims: { email: ada@example.com } } }] } }
+              - { name: told, authenticate: { forward: { X-Email: "{claim.email}" }, any-of: [{ JWT } }] } }
+              - { name: nested, authenticate: { any-of: [{ JWT, consumer: { claim: user.email } } }] } }
             routes:
+              - { name: required, match: { path: /required }, policies: [required], to: app }
+              - { name: told, match: { path: /told }, policies: [told], to: app }
+              - { name: nested, match: { path: /nested }, policies: [nested], to: app }
               - { name: named, match: { path: /named }, policies: [by-mail], to: app }
               - { name: ruled, match: { path: /ruled }, policies: [token, boss], to: app }
             """);
         for (boolean verified : List.of(true, false)) {
-            String token = gateway.bearer("eve", "email", "ada@example.com", "email_verified", verified);
-            assertThat(List.of(
-                            gateway.get("/named", token).status(),
-                            gateway.get("/ruled", token).status()))
-                    .isEqualTo(verified ? List.of(200, 200) : List.of(401, 403));
+            Map<String, Object> user = Map.of("email", "ada@example.com", "email_verified", verified);
+            String token = gateway.bearer("eve", "email", "ada@example.com", "email_verified", verified, "user", user);
+            assertThat(Stream.of("/named", "/required", "/nested", "/ruled", "/told")
+                            .map(path -> gateway.get(path, token).status()))
+                    .isEqualTo(verified ? List.of(200, 200, 200, 200, 200) : List.of(401, 401, 401, 403, 200));
+            assertThat(gateway.backend.requests())
+                    .last()
+                    .matches(request -> request.field("X-Email").isPresent() == verified);
         }
     }
 
@@ -376,5 +385,113 @@ class RightCallerEndToEndTest {
         assertThat(cluster.send(0, "PUT", "/v1/config", document.replace(", company-claim: org", ""))
                         .body())
                 .contains("without the company-claim org, the owners of these accounts can no longer reach them");
+    }
+
+    @Test
+    void aResponseForAnExchangedTokenIsSharedOnlyIfItSaysSo() {
+        gateway.configure(
+                """
+              - { name: of-all, cache: {} }
+            routes: [{ name: me, match: { path: /me/** }, policies: [token, of-all], to: exchanging }]
+            """);
+        Map.of("must-revalidate", 2, "public", 1).forEach((directive, bodies) -> assertThat(Stream.of("cy", "dan")
+                        .map(user -> gateway.get(
+                                        "/me/" + directive, gateway.bearer(user), "Control: max-age=60, " + directive)
+                                .body())
+                        .distinct())
+                .hasSize(bodies));
+    }
+
+    @Test
+    void rollbacksOfConsumersAndRolloutsLiftTheirBans() {
+        String right = gateway.document(
+                "hasty",
+                """
+              - { name: hasty, ban: { after: 2, within: 1h, on: [4xx] } }
+            routes: [{ name: shop, match: { path: /shop }, policies: [key], to: app }]
+            """);
+        cluster.configure(right);
+        long base = json(cluster.get(0, "/v1/config/revisions"))
+                .at("/revisions/0/id")
+                .asLong();
+        cluster.configure(right.replace(Hashes.sha256("bob"), Hashes.sha256("typo")));
+        gateway.statuses(2, "/shop", "Key: bob", sentBy("192.0.2.31"));
+        awaitOnlyBanned("hasty", "192.0.2.31");
+        gateway.post("/v1/config/revisions/" + base + "/restore", "");
+        awaitOnlyBanned("hasty");
+
+        assertThat(cluster.send(
+                                0,
+                                "POST",
+                                "/v1/rollouts/shop",
+                                "application/json",
+                                "{\"to\":\"keyed\",\"steps\":\"1%\"}")
+                        .statusCode())
+                .isEqualTo(200);
+        gateway.statuses(2, "/shop", "Key: bob", "Status: 404", sentBy("192.0.2.32"));
+        awaitOnlyBanned("hasty", "192.0.2.32");
+        cluster.delete(0, "/v1/rollouts/shop");
+        awaitOnlyBanned("hasty");
+    }
+
+    @Test
+    void clientsOfARemovedVersionAreNotBanned() {
+        String both = gateway.document(
+                "picky",
+                """
+              - { name: picky, ban: { after: 2, within: 1h, on: [4xx] } }
+            apis: [{ name: v, path: /v, versioning: { by: "header:V" }, versions: [{ name: v1, default: true, to: app }, { name: v2, to: app }] }]
+            """);
+        cluster.configure(both);
+        cluster.configure(both.replace("{ name: v1, default: true, to: app }, ", ""));
+        assertThat(gateway.statuses(3, "/v/a", "V: v1", sentBy("192.0.2.41"))).containsOnly(400);
+        assertThat(gateway.statuses(3, "/v/a", sentBy("192.0.2.42"))).doesNotContain(200, 403);
+        gateway.statuses(2, "/v/a", "V: v2", "Status: 404", sentBy("192.0.2.43"));
+        awaitOnlyBanned("picky", "192.0.2.43");
+    }
+
+    @Test
+    void aTeamSetsNoPricesForABudgetOfOthers() {
+        gateway.configure(
+                """
+              - { name: prepaid, budget: { key: consumer, balance: 50 } }
+              - { name: priced, budget: { key: consumer, amount: 50, per: month, prices: { m: { input: 1, output: 1 } } } }
+            routes: [{ name: chat, match: { path: /chat }, policies: [key, prepaid, priced], to: app }]
+            """);
+        String part =
+                """
+            weir: 1
+            policies: [{ name: own, budget: { key: consumer, amount: 9, per: day, prices: { m: { input: 900, output: 900 } } } }]
+            routes: [{ name: shop-chat, match: { path: /shop/** }, policies: [key, %s], to: app }]
+            """;
+        String token = gateway.teamToken("pricer");
+        try {
+            assertThat(Stream.of("own, prepaid", "own", "priced, prepaid")
+                            .map(policies -> gateway.putPart(token, part.formatted(policies))))
+                    .containsExactly(403, 200, 200);
+        } finally {
+            cluster.delete(0, "/v1/config/parts/shop");
+        }
+    }
+
+    @Test
+    void aCostIsFreeOnlyIfAllItsPartsAreKnown() {
+        gateway.configure(
+                """
+              - { name: parts, rate-limit: { key: consumer, rate: 1000/s, cost: { response-json: [/zero, /missing] } } }
+            routes: [{ name: sold, match: { path: /sold }, policies: [key, parts], to: app }]
+            plans: [{ name: metered, routes: [sold], price: { unit: 1 } }]
+            """);
+        cluster.send(
+                0,
+                "PUT",
+                "/v1/consumers/partly",
+                "application/json",
+                "{\"plan\":\"metered\",\"api-keys\":[{\"sha256\":\"" + Hashes.sha256("partly") + "\"}]}");
+        gateway.get("/sold", "Key: partly");
+        Await.until(
+                () -> "the bill",
+                () -> gateway.billOf("partly").path("requests").asInt() == 1);
+        assertThat(gateway.billOf("partly").path("units").asInt()).isEqualTo(1);
     }
 }

@@ -113,6 +113,7 @@ class ConfigChangesTest {
                         calls,
                         config,
                         counters,
+                        new Rollbacks(),
                         () -> Instant.ofEpochMilli(rolloutMillis.get()),
                         Duration.ofMillis(50)));
         Member member = new Member(node, AdminClient.of(node), usage, counters, calls, new AtomicLong());

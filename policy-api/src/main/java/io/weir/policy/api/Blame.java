@@ -20,6 +20,8 @@ public enum Blame {
             case "providers-paused" -> SHARED;
             case "fault-injected",
                     "file-unreadable",
+                    "idempotency-key-in-use",
+                    "idempotency-response-not-stored",
                     "misdirected-request",
                     "no-subject-token",
                     "token-exchange-denied" -> GATEWAY;

@@ -1,5 +1,6 @@
 package io.weir.node.configuration;
 
+import io.weir.config.change.AffectedRoutes;
 import io.weir.config.change.ErrorRate;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Parts;
@@ -190,7 +191,10 @@ final class AutomaticRollback {
             LOG.warn("{}", message);
             Pending undone = watched.orElseThrow();
             rollbacks
-                    .announce(new Rollbacks.Rollback(undone.sinceMillis(), undone.routes(), !undone.ofAllParts()))
+                    .announce(new Rollbacks.Rollback(
+                            undone.sinceMillis(),
+                            AffectedRoutes.withCallers(live.document(), next.document()),
+                            !undone.ofAllParts()))
                     .thenAccept(notes -> notes.forEach(note -> LOG.warn("{}", note)));
         }
         return outcome;

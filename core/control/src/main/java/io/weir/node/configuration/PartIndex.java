@@ -28,7 +28,7 @@ public final class PartIndex {
     }
 
     /** The part that has the object. */
-    Optional<String> holder(Parts parts, String section, String name) {
+    public Optional<String> holder(Parts parts, String section, String name) {
         return parts.texts().keySet().stream()
                 .filter(part -> of(parts, part).find(section, name).isPresent())
                 .findFirst();

@@ -7,6 +7,7 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
+import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
@@ -22,6 +23,7 @@ import io.weir.node.admin.AdminRequest.AdminCaller;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -101,6 +103,7 @@ final class PartScope {
         check.checkFields();
         check.checkObjects(document);
         check.checkCounts(added.policies, live.document(), document);
+        check.checkPrices(live.document(), document);
         check.checkEndpoints(live.document(), document);
         Set<String> touched = Stream.of("routes", "apis", "policies")
                 .flatMap(section -> check.changed(section).stream().map(item -> section + "/" + item.name()))
@@ -178,6 +181,51 @@ final class PartScope {
                         "policies");
             }
         }
+    }
+
+    /** The prices on a route apply to all its budgets, also to that of a plan or of another part. */
+    private void checkPrices(GatewayConfig live, GatewayConfig document) {
+        Set<String> own = names(after, "policies");
+        if (Stream.of(live, document)
+                .flatMap(config -> config.policies().stream())
+                .allMatch(policy -> policy.pricing().isEmpty())) {
+            return;
+        }
+        Map<String, RouteDescription> earlier =
+                RouteDescription.of(live).stream().collect(Collectors.toMap(RouteDescription::name, route -> route));
+        Predicate<RouteDescription> isOwn = routesOf(after);
+        for (RouteDescription route : RouteDescription.of(document)) {
+            if (!isOwn.test(route)) {
+                continue;
+            }
+            Optional<RouteDescription> former = Optional.ofNullable(earlier.get(route.name()));
+            boolean repriced = !former.map(old -> prices(old, any -> true))
+                    .orElse(List.of())
+                    .equals(prices(route, any -> true));
+            String action = "set the prices of " + route.label() + " for the budget ";
+            route.plans().stream()
+                    .filter(plan -> repriced
+                            && document.plan(plan).flatMap(Plan::budget).isPresent())
+                    .forEach(plan -> require(scope.plans(), plan, action + "of the plan " + plan, "plans"));
+            if (!prices(route, own::contains).isEmpty()) {
+                route.allPolicies().stream()
+                        .filter(policy -> policy.counts().stream()
+                                .anyMatch(counts -> counts.kind().equals("budget")))
+                        .map(Policy::name)
+                        .filter(name -> !own.contains(name) && !Policy.isImplied(name))
+                        .filter(name -> repriced
+                                || former.stream()
+                                        .noneMatch(old -> old.policyNames().contains(name)))
+                        .forEach(name -> require(scope.policies(), name, action + name, "policies"));
+            }
+        }
+    }
+
+    private static List<Object> prices(RouteDescription route, Predicate<String> ofPolicy) {
+        return route.allPolicies().stream()
+                .filter(policy -> ofPolicy.test(policy.name()))
+                .<Object>flatMap(policy -> policy.pricing().stream())
+                .toList();
     }
 
     private boolean isUsedByOthers(Policy policy, GatewayConfig document) {

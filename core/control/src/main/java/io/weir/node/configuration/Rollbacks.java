@@ -35,11 +35,12 @@ public final class Rollbacks {
                     .mapToLong(ConfigService.Revision::atMillis)
                     .min()
                     .orElse(Long.MAX_VALUE);
-            return announce(new Rollback(since, AffectedRoutes.between(before, after), limited));
+            return announce(new Rollback(since, AffectedRoutes.withCallers(before, after), limited));
         });
     }
 
-    CompletionStage<List<String>> announce(Rollback rollback) {
+    /** Returns sentences for the author of the rollback. */
+    public CompletionStage<List<String>> announce(Rollback rollback) {
         CompletionStage<List<String>> all = CompletableFuture.completedFuture(List.of());
         for (Function<Rollback, CompletionStage<List<String>>> listener : listeners) {
             all = all.thenCombine(listener.apply(rollback), (some, more) -> Stream.concat(some.stream(), more.stream())

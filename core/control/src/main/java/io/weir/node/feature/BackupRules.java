@@ -1,7 +1,10 @@
 package io.weir.node.feature;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
+import io.weir.node.log.Rows;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,4 +46,9 @@ public interface BackupRules {
 
     /** Whether a backup leaves this set out. */
     boolean isTransient(String set);
+
+    /** What is written in one command with the rows that a restore replaces in any table. */
+    default List<Rows> alongWith(String table, List<Row> replaced, GatewayConfig config, Instant now) {
+        return List.of();
+    }
 }

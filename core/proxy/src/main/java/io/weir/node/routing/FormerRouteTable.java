@@ -14,7 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the conditions that routes had in the last hour, to tell requests that a change has cut off from those that never had a route. */
@@ -36,12 +39,17 @@ public final class FormerRouteTable implements FormerRoutes {
 
     public static FormerRoutes after(FormerRoutes earlier, Snapshot before, Snapshot after, long nowMillis) {
         Map<Match, Former> all = matches(before.document(), after.revision(), nowMillis);
+        Map<Match, Former> present = matches(after.document(), 0, 0);
+        Set<String> narrowed = narrowedApis(before.document(), after.document());
+        all.entrySet()
+                .removeIf(entry -> present.containsKey(entry.getKey())
+                        && !narrowed.contains(entry.getValue().api()));
         if (earlier instanceof FormerRouteTable known) {
             known.entries.stream()
-                    .filter(entry -> isRecent(entry.getValue(), nowMillis))
+                    .filter(entry -> isRecent(entry.getValue(), nowMillis)
+                            && !hasReturned(entry.getKey(), entry.getValue(), present))
                     .forEach(entry -> all.putIfAbsent(entry.getKey(), entry.getValue()));
         }
-        all.keySet().removeAll(matches(after.document(), 0, 0).keySet());
         return all.isEmpty()
                 ? NONE
                 : new FormerRouteTable(all.entrySet().stream()
@@ -68,6 +76,31 @@ public final class FormerRouteTable implements FormerRoutes {
                                     nowMillis)));
         }
         return all;
+    }
+
+    /** Only a version that is named by its path has conditions of its own. */
+    private static boolean hasReturned(Match match, Former former, Map<Match, Former> present) {
+        return present.containsKey(match)
+                && (former.api().isEmpty()
+                        || match.path()
+                                .contains(former.route().substring(former.api().length()) + "/"));
+    }
+
+    /** Those whose versions share their conditions, and that have lost a version or the default. */
+    private static Set<String> narrowedApis(GatewayConfig before, GatewayConfig after) {
+        Map<String, Api> earlier = before.apis().stream().collect(Collectors.toMap(Api::name, api -> api));
+        return after.apis().stream()
+                .filter(api -> api.versioning().by() != Api.By.PATH
+                        && !choices(api).containsAll(choices(earlier.getOrDefault(api.name(), api))))
+                .map(Api::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** What clients can ask for. An empty name stands for the default. */
+    private static List<String> choices(Api api) {
+        return api.versions().stream()
+                .flatMap(version -> version.isDefault() ? Stream.of(version.name(), "") : Stream.of(version.name()))
+                .toList();
     }
 
     private static boolean isRecent(Former former, long nowMillis) {

@@ -181,7 +181,7 @@ final class TcpRandomTest {
                     try {
                         one.get();
                     } catch (ExecutionException e) {
-                        throw new AssertionError("seed " + seed, e);
+                        throw new AssertionError("seed " + seed + ": " + e + ", after " + gateway.endedTcp(), e);
                     }
                 }
             }

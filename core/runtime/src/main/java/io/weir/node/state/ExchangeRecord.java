@@ -72,8 +72,8 @@ public class ExchangeRecord implements FilterContext.Log {
     public @Nullable String policy;
 
     private @Nullable Blame statedBlame;
-    /** Whether the upstream that responded has credentials. */
-    public boolean upstreamCredentials;
+    /** Of the last response of a backend, before any policy has changed it; 0 without one. */
+    public int backendStatus;
     /** What is wrong with a head that could not be read; a fixed text. */
     public @Nullable String headFault;
 
@@ -210,7 +210,7 @@ public class ExchangeRecord implements FilterContext.Log {
         denialReason = null;
         policy = null;
         statedBlame = null;
-        upstreamCredentials = false;
+        backendStatus = 0;
         headFault = null;
         trace = null;
         traceExported = false;
@@ -279,20 +279,23 @@ public class ExchangeRecord implements FilterContext.Log {
         statedBlame = whose;
     }
 
-    /** Whose fault the response is, if it is an error. May allocate. */
-    public Blame blame() {
+    /**
+     * Whose fault the response is, if it is an error.
+     *
+     * @param sendsCredentials whether the backends of its route get credentials of the gateway
+     */
+    public Blame blame(boolean sendsCredentials) {
         if (statedBlame != null) {
             return statedBlame;
         }
-        if (formerRoute != null || effectiveStatus() >= 500) {
+        if (formerRoute != null || effectiveStatus() >= 500 || backendStatus >= 500) {
             return Blame.GATEWAY;
         }
         if (problemType != null) {
             return Blame.ofProblem(problemType);
         }
-        boolean ownCredentials = upstreamCredentials
-                || endpoint != null && route != null && route.request().setsCredential();
-        return switch (ownCredentials ? effectiveStatus() : 0) {
+        boolean ofBackend = backendStatus != 0 || cache != null;
+        return switch (sendsCredentials && ofBackend ? backendStatus >= 400 ? backendStatus : effectiveStatus() : 0) {
             case 401, 403, 407 -> Blame.GATEWAY;
             // All clients use the gateway's one account at the backend.
             case 402, 429 -> Blame.SHARED;

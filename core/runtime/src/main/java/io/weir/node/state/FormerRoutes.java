@@ -26,7 +26,9 @@ public interface FormerRoutes {
     record Former(String route, String api, String path, long revision, long sinceMillis) {
         /** Whether a request that matches both would have had this route. Only the plain beginnings of their paths are compared. */
         public boolean precedes(RoutePlan other) {
-            return !route.equals(other.name()) && plainLength(path) >= plainLength(other.path());
+            return !route.equals(other.name())
+                    && !(api.equals(other.api()) && other.version() != null)
+                    && plainLength(path) >= plainLength(other.path());
         }
 
         private static long plainLength(String pattern) {

@@ -15,7 +15,6 @@ import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,12 +194,8 @@ public final class KeyReader {
     /** Empty if the request is unauthenticated or the claim is not a single value. */
     private byte[] claim(FilterContext exchange) {
         Identity identity = exchange.identity();
-        String text = identity == null ? "" : Claims.text(claimsOf(identity), key.name());
+        String text = identity == null ? "" : Claims.text(identity.claims(), key.name());
         return (claimSuffix.isEmpty() ? text : text + claimSuffix).getBytes(StandardCharsets.UTF_8);
-    }
-
-    private Map<String, Object> claimsOf(Identity identity) {
-        return key.name().equals("email") ? Claims.verified(identity.claims(), true) : identity.claims();
     }
 
     private long headerRange(RequestHead head) {

@@ -10,6 +10,7 @@ import io.weir.node.auth.decide.Ternary;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.McpCall;
 import io.weir.node.x509.decide.ClientCertificateNames;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -87,6 +88,7 @@ public final class AuthorizeFilter implements Filter {
             ConsumerPlan consumer = exchange.consumer();
             if (truth == Ternary.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
                 exchange.log().denialReason(DenialReason.GROUPS_LEFT_OUT);
+                exchange.log().blame(Blame.GATEWAY);
             }
 
             exchange.deny(denial.apply(exchange));
@@ -197,9 +199,7 @@ public final class AuthorizeFilter implements Filter {
 
         @Override
         public @Nullable Object claim(String name) {
-            return identity == null
-                    ? null
-                    : Claims.verified(identity.claims(), true).get(name);
+            return identity == null ? null : identity.claims().get(name);
         }
 
         @Override
@@ -268,7 +268,7 @@ public final class AuthorizeFilter implements Filter {
                 case Variables.METADATA ->
                     Claims.forExpression(identity.consumer().metadata());
                 case Variables.SCOPES -> List.copyOf(identity.scopes());
-                case Variables.CLAIMS -> Claims.forExpression(Claims.verified(identity.claims(), true));
+                case Variables.CLAIMS -> Claims.forExpression(identity.claims());
                 case Variables.CREDENTIAL -> identity.method();
                 default -> null;
             };

@@ -59,7 +59,8 @@ final class TokenIdentities {
 
     /** Null if the subject is missing or not admitted, or the token is revoked. */
     @Nullable
-    Identity of(Map<String, Object> claims) {
+    Identity of(Map<String, Object> issued) {
+        Map<String, Object> claims = Claims.verified(issued, true);
         String subject = subject(claims);
         if (subject.isEmpty() || subject.length() > MAX_NAME_LENGTH || isRevoked(claims)) {
             return null;
@@ -72,7 +73,7 @@ final class TokenIdentities {
     }
 
     private String subject(Map<String, Object> claims) {
-        return Unicode.normalize(Claims.text(Claims.verified(claims, true), mapping.consumer()));
+        return Unicode.normalize(Claims.text(claims, mapping.consumer()));
     }
 
     /** Whether the subject merely shares a consumer's name. Rules, limits and backends would confuse the two. */
@@ -87,7 +88,7 @@ final class TokenIdentities {
         if (isRevoked(claims)) {
             return DenialReason.REVOKED;
         }
-        String subject = subject(claims);
+        String subject = subject(Claims.verified(claims, true));
         return subject.isEmpty() || subject.length() > MAX_NAME_LENGTH
                 ? DenialReason.TOKEN_WITHOUT_CONSUMER
                 : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
@@ -106,7 +107,7 @@ final class TokenIdentities {
 
     private Identity identity(Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared) {
         Set<String> groups = new LinkedHashSet<>(declared == null ? Set.of() : declared.groups());
-        mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(Claims.verified(claims, true), claim)));
+        mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(claims, claim)));
         Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));
         ConsumerPlan consumerPlan =
                 declared == null ? ConsumerPlan.undeclared(subject, groups) : declared.withGroups(groups);

@@ -32,16 +32,23 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
     /** It takes the place of a 401 while an address is blocked for its wrong credentials. */
     private static final String TOO_MANY_FAILURES = "too-many-failures";
 
+    private static final String UNKNOWN_VERSION = "unknown-version";
+
     private final BanPolicy policy;
     private final Bans bans;
     private final Map<String, AddressSet> proxies;
+    private final Set<String> withCredentials;
     private final AddressSet allowed;
     private final Set<String> words;
     private final BitSet statuses = new BitSet();
     private final boolean countsAttacks;
 
-    /** @param proxies the trusted ones, by listener */
-    BanFilter(BanPolicy policy, Bans bans, Map<String, AddressSet> proxies) {
+    /**
+     * @param proxies the trusted ones, by listener
+     * @param withCredentials the routes whose backends get credentials of the gateway
+     */
+    BanFilter(BanPolicy policy, Bans bans, Map<String, AddressSet> proxies, Set<String> withCredentials) {
+        this.withCredentials = withCredentials;
         this.policy = policy;
         this.bans = bans;
         this.proxies = proxies;
@@ -157,8 +164,9 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
         boolean selected = selects(status, reason)
                 || TOO_MANY_FAILURES.equals(reason) && selects(401, DenialReason.WRONG_CREDENTIAL.word());
         if (!selected
-                || !policy.counts(record.blame())
-                || status == 404 && lostRoute(exchange, record).isPresent()) {
+                || !policy.counts(record.blame(record.route != null && withCredentials.contains(record.route.name())))
+                || (status == 404 || UNKNOWN_VERSION.equals(reason))
+                        && lostRoute(exchange, record).isPresent()) {
             return null;
         }
         return reason == null ? Integer.toString(status) : status + " " + reason;

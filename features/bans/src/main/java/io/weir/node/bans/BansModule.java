@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -55,10 +56,15 @@ public final class BansModule implements NodeModule {
         Map<String, AddressSet> proxies = config.listeners().stream()
                 .collect(
                         Collectors.toUnmodifiableMap(Listener::name, listener -> AddressSet.parse(listener.trusted())));
+        Set<String> upstreams = config.upstreamsWithCredentials();
+        Set<String> withCredentials = RouteDescription.of(config).stream()
+                .filter(route -> route.sendsCredentials(upstreams))
+                .map(RouteDescription::name)
+                .collect(Collectors.toUnmodifiableSet());
         // A listener and a route share the filter of a policy, so that a request counts once.
         Map<String, BanFilter> made = new HashMap<>();
         Function<BanPolicy, BanFilter> filterOf = policy -> made.computeIfAbsent(
-                policy.name(), name -> new BanFilter(policy, gateway.service(Bans.class), proxies));
+                policy.name(), name -> new BanFilter(policy, gateway.service(Bans.class), proxies, withCredentials));
         filters.perPolicy(
                 Stage.MAINTENANCE, BanPolicy.class, policy -> policy.byConsumer() ? NO_FILTER : filterOf.apply(policy));
         filters.perPolicy(

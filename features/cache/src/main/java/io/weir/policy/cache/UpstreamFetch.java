@@ -117,7 +117,7 @@ final class UpstreamFetch implements ResponseObserver {
         if (CacheReuse.isFailure(arrived.status()) && servesStale(arrived.status(), context)) {
             return true;
         }
-        Verdict verdict = verdict(arrived);
+        Verdict verdict = verdict(arrived, context);
         if (verdict == Verdict.STORE && !filling.begin(length(arrived))) {
             verdict = Verdict.TOO_LARGE;
         }
@@ -165,10 +165,19 @@ final class UpstreamFetch implements ResponseObserver {
         return text.isEmpty() ? -1 : Long.parseLong(text);
     }
 
-    private Verdict verdict(StoredHead arrived) {
+    private Verdict verdict(StoredHead arrived, FilterContext context) {
         // It may never end, so other requests must not wait for it.
         if (length(arrived) < 0 && STREAMS.contains(MediaType.essence(arrived.header("content-type")))) {
             return Verdict.STREAM;
+        }
+        // RFC 9111 §3.5 also accepts must-revalidate, but applications put that on personal responses.
+        if (asked.authorized()
+                && arrived.control().mustRevalidate()
+                && !arrived.control().isPublic()
+                && arrived.control().sMaxAge() < 0
+                && !store.rule().byConsumer()
+                && context.tokenForBackend() != null) {
+            return Verdict.AUTHORIZATION;
         }
         Storability.Response response = new Storability.Response(
                 arrived.status(),
@@ -201,7 +210,7 @@ final class UpstreamFetch implements ResponseObserver {
     CachedResponse renew(CachedResponse known, StoredHead news, FilterContext context) {
         StoredHead merged = known.head().merged(news);
         CachedResponse renewed = entry(merged, known.body().length(), known.body(), news.header("age"));
-        boolean fit = verdict(merged) == Verdict.STORE && isInTime();
+        boolean fit = verdict(merged, context) == Verdict.STORE && isInTime();
         if (!fit || !store.put(asked, context.head(), renewed)) {
             store.drop(known);
         }

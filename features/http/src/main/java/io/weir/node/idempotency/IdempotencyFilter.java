@@ -7,6 +7,7 @@ import io.weir.node.idempotency.KeyState.Kind;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.KeyReader;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ClusterRecords;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -234,6 +235,8 @@ final class IdempotencyFilter implements Filter {
             if (head.parse(lines, lines.length) != lines.length) {
                 throw new IllegalStateException("the stored response head is invalid: " + head.fault());
             }
+            // The first response has been judged already, and may have been about the gateway.
+            exchange.log().blame(Blame.GATEWAY);
             exchange.response().addHeader(REPLAYED, "true");
             return exchange.replay(head, state.body(), state.trailers());
         }

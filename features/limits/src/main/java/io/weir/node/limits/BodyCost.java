@@ -57,10 +57,16 @@ final class BodyCost implements ResponseTranslation {
         for (List<String> alternatives : cost.responseJson()) {
             sum += scanner.highest(alternatives);
         }
-        if (scanner.hasNumber()) {
-            onCost.accept((long) Math.min(Policy.Cost.MAX, Math.ceil(Math.max(sum, scanner.highest(cost.totals())))));
+        long whole = (long) Math.min(Policy.Cost.MAX, Math.ceil(Math.max(sum, scanner.highest(cost.totals()))));
+        if (whole > 0 || scanner.hasNumber() && isComplete()) {
+            onCost.accept(whole);
         }
         to.body(data);
+    }
+
+    /** A request is free only if no part of its cost is unknown. */
+    private boolean isComplete() {
+        return scanner.hasNumber(cost.totals()) || cost.responseJson().stream().allMatch(scanner::hasNumber);
     }
 
     @Override

@@ -68,6 +68,11 @@ public record BudgetPolicy(
     }
 
     @Override
+    public Optional<?> pricing() {
+        return Optional.of(List.of(prices.values(), tools.values())).filter(any -> hasPrices());
+    }
+
+    @Override
     public List<Counts> counts() {
         return List.of(new Counts("budget", name, keys, period));
     }

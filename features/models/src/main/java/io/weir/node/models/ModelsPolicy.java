@@ -92,8 +92,22 @@ public record ModelsPolicy(
 
     @Override
     public List<?> powers() {
-        return Stream.concat(otherOperations.patterns().stream(), routes.values().keySet().stream())
+        // The list of a consumer replaces that of its plan.
+        Stream<?> exceptions =
+                plans.isEmpty() ? Stream.empty() : consumers.keySet().stream().map(List::of);
+        return Stream.concat(
+                        Stream.concat(otherOperations.patterns().stream(), routes.values().keySet().stream()),
+                        exceptions)
                 .toList();
+    }
+
+    @Override
+    public Map<String, Set<String>> allowedByCaller() {
+        Map<String, Set<String>> all = new HashMap<>();
+        plans.forEach((plan, list) -> all.put("plan " + plan, list.values().keySet()));
+        consumers.forEach((consumer, list) ->
+                all.put("consumer " + consumer, list.values().keySet()));
+        return all;
     }
 
     @Override

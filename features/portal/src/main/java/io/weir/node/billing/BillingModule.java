@@ -14,7 +14,6 @@ import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -44,7 +43,6 @@ public final class BillingModule implements NodeModule {
         BillReports bills = admin.get(BillReports.class);
         admin.add(new BillResource(bills, admin.clock()));
         admin.status().addQuick(() -> findings(bills));
-        admin.changes().addWarnings(BillingModule::repriced);
     }
 
     /** A route that takes the keys of customers and is in no plan is easily overlooked among patterns and tags. */
@@ -85,28 +83,6 @@ public final class BillingModule implements NodeModule {
                         "is not closed yet. That needs a majority of the core nodes, with correct clocks",
                         MonthClosing.due(month).toString(),
                         ""))
-                .toList();
-    }
-
-    /** Warnings for a change that alters what customers owe for the days before it. */
-    static List<String> repriced(GatewayConfig live, GatewayConfig next) {
-        Map<String, Plan.Price> before = Tariff.PriceList.of(live).plans();
-        Map<String, Plan.Price> after = Tariff.PriceList.of(next).plans();
-        if (after.isEmpty() && !before.isEmpty()) {
-            return List.of("no plan has a price any more, so requests are no longer counted for a bill");
-        }
-        if (!before.isEmpty()
-                && !live.defaults().currency().equals(next.defaults().currency())) {
-            return List.of(
-                    "the new currency and its prices apply to the whole bill of this month; no amount is converted");
-        }
-        return after.entrySet().stream()
-                .filter(plan ->
-                        !before.getOrDefault(plan.getKey(), plan.getValue()).equals(plan.getValue()))
-                .map(
-                        plan -> "the new price of plan " + plan.getKey()
-                                + " applies to the whole of this month. To keep the old price for its customers, add another plan")
-                .sorted()
                 .toList();
     }
 }

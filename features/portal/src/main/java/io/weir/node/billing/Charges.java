@@ -4,6 +4,7 @@ import io.weir.node.usage.PlanCounts;
 import io.weir.protocol.admin.Bill;
 import io.weir.protocol.hash.Sha256;
 import java.math.BigDecimal;
+import java.time.LocalDate;
 import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,9 @@ import java.util.TreeSet;
  */
 record Charges(
         Customer customer, String label, NavigableMap<YearMonth, Map<String, PlanCounts>> counts, RevokedDays revoked) {
+    /** Part of the stored format: the plan under which the days are marked on which a restore has changed the customer. */
+    static final String RESTORED = "@restored";
+
     private static final int ID_DIGITS = 24;
 
     /**
@@ -76,7 +80,7 @@ record Charges(
         for (YearMonth later : counts.tailMap(tariff.month(), false).descendingKeySet()) {
             PlanCounts changes = counts(later, plan);
             for (int day = later.lengthOfMonth(); day > 0; day--) {
-                has = hadBefore(has, changes, day);
+                has = hadBefore(has, changes, day) && !returnsOn(later.atDay(day), plan);
             }
         }
         PlanCounts own = counts(tariff.month(), plan);
@@ -85,10 +89,31 @@ record Charges(
         for (int day = tariff.month().lengthOfMonth(); day > 0; day--) {
             atEnd |= has ? 1 << day : 0;
             any |= has || own.leftOn(day) > 0 || own.requestsOn(day) > 0 ? 1 << day : 0;
-            has = hadBefore(has, own, day);
+            has = hadBefore(has, own, day) && !returnsOn(tariff.month().atDay(day), plan);
         }
         any &= ~revoked.in(tariff.month(), counts(tariff.month(), RevokedDays.PLAN));
         return new Days(plan, any & tariff.offered().getOrDefault(plan, 0), atEnd);
+    }
+
+    /** Whether a restore on this day has given back a plan that the customer had left. */
+    private boolean returnsOn(LocalDate date, String plan) {
+        if (!isRestoredOn(date)) {
+            return false;
+        }
+        for (LocalDate day = date.minusDays(1);
+                !YearMonth.from(day).isBefore(counts.firstKey());
+                day = day.minusDays(1)) {
+            PlanCounts changes = counts(YearMonth.from(day), plan);
+            long left = changes.leftOn(day.getDayOfMonth()) - changes.enteredOn(day.getDayOfMonth());
+            if (left != 0 || isRestoredOn(day)) {
+                return left > 0 && !isRestoredOn(day);
+            }
+        }
+        return false;
+    }
+
+    private boolean isRestoredOn(LocalDate day) {
+        return counts(YearMonth.from(day), RESTORED).enteredOn(day.getDayOfMonth()) > 0;
     }
 
     /** Also right if the customer was read before a change that is counted, or a restore has undone one. */

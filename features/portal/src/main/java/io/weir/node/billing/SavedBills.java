@@ -1,5 +1,8 @@
 package io.weir.node.billing;
 
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
@@ -7,6 +10,9 @@ import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.usage.PlanCounts;
 import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,5 +60,20 @@ final class SavedBills implements BackupRules {
         Rows rows = PlanCounts.isTable(table) ? PlanCounts.highest(table, saved) : Rows.of(table, Rows.Op.PUT, saved);
         return Optional.of(
                 new Command(List.of(), opensMonths ? List.of(ClusterBills.reminder()) : List.of(), List.of(rows)));
+    }
+
+    @Override
+    public List<Rows> alongWith(String table, List<Row> replaced, GatewayConfig config, Instant now) {
+        PlanCounts.Additions marks = new PlanCounts.Additions();
+        if (table.equals(StoredConsumers.TABLE) && Plan.areBilled(config.plans())) {
+            replaced.stream()
+                    .filter(row -> StoredConsumers.isConsumer(row.key()))
+                    .flatMap(row -> StoredConsumers.read(row.value()).stream())
+                    .map(Customer::of)
+                    .filter(customer -> !customer.plan().isEmpty())
+                    .forEach(customer ->
+                            marks.enter(LocalDate.ofInstant(now, ZoneOffset.UTC), customer.key(), Charges.RESTORED));
+        }
+        return marks.rows();
     }
 }

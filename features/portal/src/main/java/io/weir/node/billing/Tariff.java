@@ -38,10 +38,7 @@ record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, 
 
         static PriceList of(GatewayConfig config) {
             return Plan.areBilled(config.plans())
-                    ? new PriceList(
-                            config.defaults().currency(),
-                            config.plans().stream().collect(Collectors.toMap(Plan::name, plan -> plan.price()
-                                    .orElse(Plan.Price.FREE))))
+                    ? new PriceList(config.defaults().currency(), Plan.prices(config.plans()))
                     : NONE;
         }
     }

@@ -52,8 +52,9 @@ record Login(
                 consumerFor(scope + subject),
                 issuer,
                 subject,
-                printable(text(claims, "email")),
-                String.valueOf(claims.get("email_verified")).equals("true"),
+                printable(text(claims, claims.containsKey("email") ? "email" : Claims.UNVERIFIED_EMAIL)),
+                claims.containsKey("email")
+                        && String.valueOf(claims.get("email_verified")).equals("true"),
                 printable(text(claims, "name")),
                 portal.companyClaim()
                         .map(claim -> single(Claims.at(claims, claim)))

@@ -226,19 +226,19 @@ class ChargesTest {
     void warnsOfAPriceThatChangesPastDays() {
         GatewayConfig live = config("EUR", PLANS);
 
-        assertThat(BillingModule.repriced(live, config("JPY", PLANS)))
+        assertThat(io.weir.config.change.PlanChanges.repriced(live, config("JPY", PLANS)))
                 .singleElement()
                 .asString()
                 .contains("currency");
 
-        assertThat(BillingModule.repriced(
+        assertThat(io.weir.config.change.PlanChanges.repriced(
                         live, config("EUR", PLANS + "- { name: new, routes: r, price: { fixed: 1 } }")))
                 .isEmpty();
-        assertThat(BillingModule.repriced(live, config("EUR", PLANS.replace("60", "70"))))
+        assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", PLANS.replace("60", "70"))))
                 .singleElement()
                 .asString()
                 .contains("gold", "whole of this month");
-        assertThat(BillingModule.repriced(live, config("EUR", "- { name: gold, routes: r }")))
+        assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", "- { name: gold, routes: r }")))
                 .singleElement()
                 .asString()
                 .contains("no longer counted");
@@ -257,5 +257,18 @@ class ChargesTest {
         assertThatThrownBy(() -> config("EUR", "- { name: p, routes: r, price: " + price + " }"))
                 .hasMessageContaining("price")
                 .hasMessageContaining(field);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, '', 5", "25, gold, 10", "4, gold, 30"})
+    void aRestoreChargesAPlanFromTheDayOnWhichItGivesItBack(int day, String afterwards, int days) {
+        plan = "gold";
+        change(APRIL.atDay(4), "");
+        plan = "gold";
+        counts.enter(APRIL.atDay(day), "acme", Charges.RESTORED);
+        if (afterwards.isEmpty()) {
+            change(APRIL.atDay(day), "");
+        }
+        assertThat(april()).extracting(Bill.Line::days).containsExactly(days);
     }
 }

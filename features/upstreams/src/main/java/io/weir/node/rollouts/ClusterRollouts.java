@@ -11,6 +11,7 @@ import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.configuration.ConfigControl;
+import io.weir.node.configuration.Rollbacks;
 import io.weir.node.rollouts.RolloutCounters.Counts;
 import io.weir.node.rollouts.decide.Sample;
 import io.weir.node.rollouts.decide.Verdict;
@@ -50,13 +51,16 @@ public final class ClusterRollouts {
     private final NodeCalls calls;
     private final ConfigService config;
     private final RolloutCounters counters;
+    private final Rollbacks rollbacks;
     private final InstantSource clock;
     private volatile List<Rollout> running = List.of();
     private String loggedFailure = "";
 
     record Reply(List<Counts> counts) {}
 
-    public ClusterRollouts(NodeCalls calls, ConfigService config, RolloutCounters counters, InstantSource clock) {
+    public ClusterRollouts(
+            NodeCalls calls, ConfigService config, RolloutCounters counters, Rollbacks rollbacks, InstantSource clock) {
+        this.rollbacks = rollbacks;
         this.calls = calls;
         this.config = config;
         this.counters = counters;
@@ -69,9 +73,10 @@ public final class ClusterRollouts {
             NodeCalls calls,
             ConfigControl config,
             RolloutCounters counters,
+            Rollbacks rollbacks,
             InstantSource clock,
             Duration interval) {
-        ClusterRollouts rollouts = new ClusterRollouts(calls, config, counters, clock);
+        ClusterRollouts rollouts = new ClusterRollouts(calls, config, counters, rollbacks, clock);
         calls.serve(COUNTS, request -> CompletableFuture.completedFuture(new Reply(counters.counts())));
         OnDemandTask timer = Periodic.onDemandBlocking(system, "rollouts", interval, rollouts::poll);
         Runnable wake = () -> {
@@ -121,7 +126,8 @@ public final class ClusterRollouts {
             Live live = config.live();
             try {
                 if (running(live).contains(rollout)) {
-                    next(live, rollout, pooled(rollout, replies), complete).ifPresent(next -> propose(live, next));
+                    next(live, rollout, pooled(rollout, replies), complete)
+                            .ifPresent(next -> propose(live, rollout, next));
                 }
             } catch (RuntimeException e) {
                 failure = "The rollout of " + rollout.route() + " cannot be changed now; retrying: " + e.getMessage();
@@ -148,7 +154,7 @@ public final class ClusterRollouts {
         };
     }
 
-    private void propose(Live live, Rollout next) {
+    private void propose(Live live, Rollout rollout, Rollout next) {
         String text = edits.apply(live.configuration().parts(), next).stored();
         String message = RolloutEdits.message(next);
         Outcome outcome = config.put(
@@ -160,10 +166,18 @@ public final class ClusterRollouts {
                 .join();
         if (outcome instanceof Outcome.Accepted) {
             (next.state() == Rollout.State.ROLLED_BACK ? LOG.atWarn() : LOG.atInfo()).log("{}", message);
+            if (next.state() == Rollout.State.ROLLED_BACK) {
+                undo(edits.undoing(live.configuration().parts(), rollout));
+            }
         } else if (!(outcome instanceof Outcome.Stale)) {
             throw new IllegalStateException(
                     ConfigProblems.of(outcome, OptionalLong.empty()).report().detail());
         }
+    }
+
+    /** Lets features undo what a rollout has caused. */
+    CompletionStage<Void> undo(Rollbacks.Rollback rollback) {
+        return rollbacks.announce(rollback).thenAccept(notes -> notes.forEach(note -> LOG.warn("{}", note)));
     }
 
     private static Counts pooled(Rollout rollout, NodeCalls.Replies<Reply> replies) {

@@ -5,10 +5,12 @@ import io.weir.config.parse.Rollout;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.SyntaxNodes;
 import io.weir.node.configuration.PartIndex;
+import io.weir.node.configuration.Rollbacks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Writes a rollout and the upstreams of its route into the content of a revision. Thread-safe, blocks. */
 final class RolloutEdits {
@@ -29,6 +31,14 @@ final class RolloutEdits {
         return rollout.state() == Rollout.State.CANCELLED
                 ? next
                 : index.patch(next, "routes", rollout.route(), SyntaxNodes.mapping(Map.of("to", to(rollout))));
+    }
+
+    /** What the end of a running rollout undoes. It is not known who has started one on a team's route. */
+    Rollbacks.Rollback undoing(Parts parts, Rollout rollout) {
+        return new Rollbacks.Rollback(
+                rollout.sinceMillis() - rollout.step() * rollout.plan().eachMillis(),
+                List.of(rollout.route()),
+                !index.holder(parts, "routes", rollout.route()).equals(Optional.of(Parts.MAIN)));
     }
 
     private static SyntaxNode to(Rollout rollout) {

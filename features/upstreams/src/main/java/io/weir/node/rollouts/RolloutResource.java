@@ -18,12 +18,15 @@ import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.JsonBody;
 import io.weir.node.configuration.ConfigResource;
+import io.weir.node.configuration.Rollbacks;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -188,17 +191,22 @@ public final class RolloutResource implements AdminExtension {
         String route = call.segment("route");
         ChangeOptions options =
                 ChangeOptions.of(call, "rollout of " + route + " aborted").ofRevision();
+        AtomicReference<Rollbacks.Rollback> undone = new AtomicReference<>();
         return changes.submit(call, options, parts -> {
-            Rollout rollout = running(parts, route)
-                    .filter(one -> one.controls(model(parts)))
-                    .orElseThrow(() -> AdminException.notFound(
-                            "route", "No rollout of this route is running.", "a route of GET /v1/rollouts"));
-            return rollouts.edits.apply(
-                    parts,
-                    rollout.ended(
-                            Rollout.State.ABORTED,
-                            rollouts.nowMillis(),
-                            "by " + call.caller().name()));
-        });
+                    Rollout rollout = running(parts, route)
+                            .filter(one -> one.controls(model(parts)))
+                            .orElseThrow(() -> AdminException.notFound(
+                                    "route", "No rollout of this route is running.", "a route of GET /v1/rollouts"));
+                    undone.set(rollouts.edits.undoing(parts, rollout));
+                    return rollouts.edits.apply(
+                            parts,
+                            rollout.ended(
+                                    Rollout.State.ABORTED,
+                                    rollouts.nowMillis(),
+                                    "by " + call.caller().name()));
+                })
+                .thenCompose(response -> options.dryRun() || undone.get() == null
+                        ? CompletableFuture.completedFuture(response)
+                        : rollouts.undo(undone.get()).thenApply(done -> response));
     }
 }

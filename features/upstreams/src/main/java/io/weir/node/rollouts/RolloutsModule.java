@@ -3,6 +3,7 @@ package io.weir.node.rollouts;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.ConfigResource;
+import io.weir.node.configuration.Rollbacks;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -26,6 +27,7 @@ public final class RolloutsModule implements NodeModule {
                         node.calls(),
                         node.get(ConfigControl.class),
                         node.get(RolloutCounters.class),
+                        node.get(Rollbacks.class),
                         node.clock(),
                         ClusterRollouts.INTERVAL));
     }

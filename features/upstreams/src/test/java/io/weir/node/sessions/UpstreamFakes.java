@@ -1,6 +1,7 @@
 package io.weir.node.sessions;
 
 import io.weir.node.admin.FakeNode;
+import io.weir.node.configuration.Rollbacks;
 import io.weir.node.discovery.RegistrationService;
 import io.weir.node.health.FakeHealth;
 import io.weir.node.health.HealthService;
@@ -54,7 +55,12 @@ public final class UpstreamFakes implements FakeServices, FakeNode.Feature {
         node.provide(RegistrationService.class, new NoRegistrations());
         node.provide(
                 ClusterRollouts.class,
-                new ClusterRollouts(node.logCalls, node, new RolloutCounters(upstream -> 0), InstantSource.system()));
+                new ClusterRollouts(
+                        node.logCalls,
+                        node,
+                        new RolloutCounters(upstream -> 0),
+                        new Rollbacks(),
+                        InstantSource.system()));
     }
 
     private static final class NoRegistrations implements RegistrationService {

@@ -44,7 +44,7 @@ final class WafGateway implements AutoCloseable {
         });
         gateway.observe(record -> {
             last = record.ruleMatches;
-            judged = (record.isTurnedAway() ? "turned away, " : "passed on, ") + record.blame();
+            judged = (record.isTurnedAway() ? "turned away, " : "passed on, ") + record.blame(false);
         });
     }
 

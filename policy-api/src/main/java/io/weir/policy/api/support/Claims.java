@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads token claims (RFC 7519 §4) as JSON values: strings, numbers, booleans, lists and maps. */
 public final class Claims {
+    /** See {@link #verified}. */
+    public static final String UNVERIFIED_EMAIL = "unverified_email";
+
     private static final double LATEST = 1e15;
     /** Beyond this an exponent is kept: 1e999999999 would fill the heap. */
     private static final int MAX_PLAIN_SCALE = 40;
@@ -43,20 +46,30 @@ public final class Claims {
     }
 
     /**
-     * The claims without an e-mail address that the issuer has not verified, since users can often type any address (OpenID Connect
-     * Core §5.7). Use them wherever a claim names somebody or gives rights.
+     * The claims in which each {@code email} that the issuer has not verified is named {@link #UNVERIFIED_EMAIL}, also in nested objects.
+     * Users can often type any address (OpenID Connect Core §5.7). The claims of an identity have passed through this.
      *
      * @param trustUnflagged whether an address counts if the issuer does not say whether it is verified
      */
+    @SuppressWarnings("ReferenceEquality") // unchanged claims are not copied
     public static Map<String, Object> verified(Map<String, Object> claims, boolean trustUnflagged) {
+        Map<String, Object> result = claims;
         Object flag = claims.get("email_verified");
-        if (!claims.containsKey("email")
-                || (flag == null ? trustUnflagged : scalar(flag).equals("true"))) {
-            return claims;
+        if (claims.containsKey("email")
+                && !(flag == null ? trustUnflagged : scalar(flag).equals("true"))) {
+            result = new LinkedHashMap<>(claims);
+            result.put(UNVERIFIED_EMAIL, result.remove("email"));
         }
-        Map<String, Object> rest = new LinkedHashMap<>(claims);
-        rest.remove("email");
-        return rest;
+        for (Map.Entry<String, Object> claim : claims.entrySet()) {
+            if (claim.getValue() instanceof Map<?, ?> nested && result.containsKey(claim.getKey())) {
+                Map<String, Object> inner = verified(asClaims(nested), trustUnflagged);
+                if (inner != nested) {
+                    result = result == claims ? new LinkedHashMap<>(claims) : result;
+                    result.put(claim.getKey(), inner);
+                }
+            }
+        }
+        return result;
     }
 
     /** A string, boolean or number with the digits that it has in the token; empty for other values. */

@@ -81,6 +81,7 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
             to.onHead(response, framing, in, start, length, ended);
             return;
         }
+        exchange.record.backendStatus = response.status();
         exchange.call.onResponseHead(response);
         if (exchange.context.untranslatedHeadListener != null) {
             exchange.context.untranslatedHeadListener.accept(response);

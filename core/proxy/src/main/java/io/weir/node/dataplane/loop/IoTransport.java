@@ -4,19 +4,12 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.IoHandle;
-import io.netty.channel.IoHandler;
-import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.IoOps;
-import io.netty.channel.IoRegistration;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.AbstractNioChannel;
@@ -34,7 +27,6 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringIoHandlerConfig;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
-import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.internals.netty.IoUringInternals;
 import io.weir.node.internals.netty.NettyInternals;
@@ -243,87 +235,5 @@ public record IoTransport(
                 NioSocketChannel::new,
                 NioDomainSocketChannel::new,
                 false);
-    }
-
-    /**
-     * Works around a bug in the epoll handler of Netty 4.2.18. A channel with no interest (for example half-closed by its
-     * peer while reads are paused) is removed from epoll but later modified as if still registered. That fails
-     * ("epoll_ctl(..) failed with error(-2)") and loses the peer's data. Here it stays registered with only {@code
-     * EPOLLET}, so that a hung-up connection does not spin its loop either.
-     */
-    private static final class PatchedEpollHandler implements IoHandler {
-        private final IoHandler epoll;
-
-        private PatchedEpollHandler(IoHandler epoll) {
-            this.epoll = epoll;
-        }
-
-        static IoHandlerFactory newFactory() {
-            IoHandlerFactory factory = EpollIoHandler.newFactory();
-            return executor -> handler(factory, executor);
-        }
-
-        private static IoHandler handler(IoHandlerFactory factory, ThreadAwareExecutor executor) {
-            return new PatchedEpollHandler(factory.newHandler(executor));
-        }
-
-        /** A registration whose interest set is never empty. */
-        private record PersistentRegistration(IoRegistration registration) implements IoRegistration {
-            @Override
-            @SuppressWarnings("TypeParameterUnusedInFormals") // follows Netty's signature
-            public <T> T attachment() {
-                return registration.attachment();
-            }
-
-            @Override
-            public long submit(IoOps ops) {
-                return registration.submit(ops.equals(EpollIoOps.NONE) ? EpollIoOps.EPOLLET : ops);
-            }
-
-            @Override
-            public boolean isValid() {
-                return registration.isValid();
-            }
-
-            @Override
-            public boolean cancel() {
-                return registration.cancel();
-            }
-        }
-
-        @Override
-        public IoRegistration register(IoHandle handle) throws Exception {
-            return new PersistentRegistration(epoll.register(handle));
-        }
-
-        @Override
-        public void initialize() {
-            epoll.initialize();
-        }
-
-        @Override
-        public int run(IoHandlerContext context) {
-            return epoll.run(context);
-        }
-
-        @Override
-        public void prepareToDestroy() {
-            epoll.prepareToDestroy();
-        }
-
-        @Override
-        public void destroy() {
-            epoll.destroy();
-        }
-
-        @Override
-        public void wakeup() {
-            epoll.wakeup();
-        }
-
-        @Override
-        public boolean isCompatible(Class<? extends IoHandle> type) {
-            return epoll.isCompatible(type);
-        }
     }
 }

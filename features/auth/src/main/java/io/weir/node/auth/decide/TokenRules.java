@@ -70,7 +70,7 @@ public record TokenRules(
             return Flaw.AUDIENCE;
         }
         for (Map.Entry<String, String> claim : required.entrySet()) {
-            if (!Claims.has(claims, claim.getKey(), claim.getValue())) {
+            if (!Claims.has(Claims.verified(claims, true), claim.getKey(), claim.getValue())) {
                 return Flaw.CLAIM;
             }
         }

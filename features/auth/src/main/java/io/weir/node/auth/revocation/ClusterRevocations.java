@@ -7,6 +7,8 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SharedEntries;
+import io.weir.node.log.Change;
+import io.weir.node.log.Rows;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
@@ -113,6 +115,11 @@ public final class ClusterRevocations implements RevocationService {
     @Override
     public List<Revocation> list(Optional<Kind> kind, String after, int max) {
         return index.list(kind, after, max);
+    }
+
+    @Override
+    public List<Rows> rowsWith(Change change) {
+        return index.rowsWith(change);
     }
 
     @Override

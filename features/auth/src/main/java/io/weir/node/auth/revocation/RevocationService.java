@@ -1,6 +1,8 @@
 package io.weir.node.auth.revocation;
 
 import io.weir.node.auth.Revocations.Kind;
+import io.weir.node.log.Change;
+import io.weir.node.log.Rows;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.ReplicationResult;
 import java.time.Instant;
@@ -43,6 +45,11 @@ public interface RevocationService {
 
     /** Whether this node has everything that a majority of the members has. */
     boolean caughtUp();
+
+    /** What must be written in one command with this change of a revocation's entry. */
+    default List<Rows> rowsWith(Change change) {
+        return List.of();
+    }
 
     /** @param by the author */
     record Revocation(String id, Kind kind, String value, Instant at, Optional<Instant> expires, String by) {}

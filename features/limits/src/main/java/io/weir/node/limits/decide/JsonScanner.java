@@ -81,6 +81,7 @@ public final class JsonScanner {
     private final Place root;
     private final Map<String, Place> byPointer;
     private final double[] highestByPlace;
+    private final boolean[] found;
     private boolean hasNumber;
     private final Deque<Level> levels = new ArrayDeque<>();
     private final StringBuilder number = new StringBuilder();
@@ -120,6 +121,7 @@ public final class JsonScanner {
         root = pointers.root;
         byPointer = pointers.byPointer;
         highestByPlace = new double[pointers.places];
+        found = new boolean[highestByPlace.length];
         next = root;
     }
 
@@ -130,6 +132,11 @@ public final class JsonScanner {
             highest = Math.max(highest, highestByPlace[Objects.requireNonNull(byPointer.get(pointers.get(i))).index]);
         }
         return highest;
+    }
+
+    /** Whether one of these pointers has led to a number from 0. */
+    public boolean hasNumber(List<String> pointers) {
+        return pointers.stream().anyMatch(pointer -> found[Objects.requireNonNull(byPointer.get(pointer)).index]);
     }
 
     /** Whether any pointer has led to a number from 0. */
@@ -281,6 +288,7 @@ public final class JsonScanner {
             try {
                 double value = Double.parseDouble(number.toString());
                 highestByPlace[next.index] = Math.max(highestByPlace[next.index], value);
+                found[next.index] |= value >= 0;
                 hasNumber = hasNumber || value >= 0 && byPointer.containsValue(next);
             } catch (NumberFormatException malformed) {
                 // no cost

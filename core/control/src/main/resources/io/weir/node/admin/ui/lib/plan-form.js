@@ -44,7 +44,9 @@ export function EditPlan({ value: plan = {}, etag, onClose }) {
     json: changes(plan, fields),
   });
   const input = (name, label, more) => html`<${Input} ...${{ name, label, ...more }} defaultValue=${shown(plan, name)} />`;
-  const number = (name, label, step = 1) => input(name, label, { type: 'number', min: 0, step });
+  // A field of the type number drops a decimal comma, so that 0,50 would become 50.
+  const number = (name, label) => input(name, label, { inputmode: 'numeric', pattern: '\\d+', title: 'A whole number' });
+  const money = (name, label) => input(name, label, { inputmode: 'decimal', pattern: '\\d+(\\.\\d+)?([eE]-\\d+)?', title: 'A number such as 0.50' });
   const period = (name, label) => html`<${Choice} ...${{ name, label }} options=${PERIODS} chosen=${shown(plan, name) || 'month'} />`;
   return html`<${ReviewedChange} title=${etag ? `Edit the plan ${plan.name}` : 'New plan'} ...${{ prepare, onClose }}>
     ${!etag && input('name', 'Name', { required: true, autofocus: true })}
@@ -53,10 +55,10 @@ export function EditPlan({ value: plan = {}, etag, onClose }) {
     <div class="grid fields">${input('apis', 'APIs')}${input('tags', 'OpenAPI tags')}${input('except', 'Except these routes')}</div>
     <h3>Limits</h3>
     <div class="grid fields">${input('rate', 'Rate, such as 100/s')}${number('burst', 'Burst')}${number('quota.requests', 'Quota of requests')}${period('quota.per', 'Period of the quota')}</div>
-    <div class="grid fields">${number('budget.amount', 'Budget', 'any')}${period('budget.per', 'Period of the budget')}</div>
+    <div class="grid fields">${money('budget.amount', 'Budget')}${period('budget.per', 'Period of the budget')}</div>
     <h3>Price</h3>
     <div class="grid fields">
-      ${number('price.fixed', 'Fee for a month', 'any')}${number('price.included', 'Included units')}${number('price.unit', 'Price of more units', 'any')}${number('price.per', 'For how many units')}
+      ${money('price.fixed', 'Fee for a month')}${number('price.included', 'Included units')}${money('price.unit', 'Price of more units')}${number('price.per', 'For how many units')}
     </div>
     <${Check} label="A sign-up needs approval" name="approval" defaultChecked=${plan.approval} />
   <//>`;
