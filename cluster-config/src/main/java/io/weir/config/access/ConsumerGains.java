@@ -49,7 +49,8 @@ final class ConsumerGains {
                 .map(Condition.Value::text)
                 .collect(Collectors.toSet());
         readsNames = gains.after.config().policies().stream()
-                .anyMatch(policy -> !policy.allowedByCaller().isEmpty()
+                .anyMatch(policy -> policy.allowedByCaller().keySet().stream()
+                                .anyMatch(caller -> caller.startsWith(Policy.OF_CONSUMER))
                         || policy instanceof Policy.Authorize authorize
                                 && authorize
                                         .rule()
@@ -100,9 +101,11 @@ final class ConsumerGains {
             Optional<Consumer> renamed =
                     former == null && !readsNames ? holderOfAllKeys(consumer, holders) : Optional.empty();
             Optional.ofNullable(former).or(() -> renamed).ifPresent(earlier -> compareKeys(consumer, earlier));
-            if (former != null && former.disabled() && !consumer.tokens().containsAll(former.tokens())) {
-                note(consumer.name(), stranger, Caller.ANONYMOUS);
-            }
+            Stream.ofNullable(former)
+                    .filter(Consumer::disabled)
+                    .flatMap(old -> old.tokens().stream())
+                    .filter(token -> !consumer.tokens().contains(token))
+                    .forEach(token -> note(token.subject(), Caller.undeclared(token.subject()), Caller.ANONYMOUS));
             if (renamed.isPresent()) {
                 note(consumer.name(), caller.withOnly(KEYS), Caller.of(renamed.get(), now));
                 note(consumer.name(), caller.withOnly(EnumSet.complementOf(EnumSet.copyOf(KEYS))), stranger);

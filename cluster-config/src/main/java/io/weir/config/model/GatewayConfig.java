@@ -99,14 +99,6 @@ public record GatewayConfig(
         return policies.stream().anyMatch(policy -> !policy.offeredPlans().isEmpty());
     }
 
-    /** Their names. */
-    public Set<String> upstreamsWithCredentials() {
-        return upstreams.stream()
-                .filter(upstream -> upstream.credentials().isPresent())
-                .map(Upstream::name)
-                .collect(Collectors.toSet());
-    }
-
     /** The names of endpoints that have to be looked up. */
     public Set<String> dnsNames() {
         return upstreams.stream()

@@ -81,6 +81,9 @@ public interface Policy {
         return Optional.empty();
     }
 
+    /** Comes before the name of a consumer in {@link #allowedByCaller}. */
+    String OF_CONSUMER = "consumer ";
+
     /** As {@link #confinement}, for the callers that have a list of their own, by a text that names them. */
     default Map<String, Set<String>> allowedByCaller() {
         return Map.of();

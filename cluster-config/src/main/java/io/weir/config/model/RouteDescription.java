@@ -185,14 +185,17 @@ public record RouteDescription(
         return all;
     }
 
-    /**
-     * Whether its backends get credentials of the gateway.
-     *
-     * @param withCredentials see {@link GatewayConfig#upstreamsWithCredentials}
-     */
-    public boolean sendsCredentials(Set<String> withCredentials) {
-        return !withCredentials.isEmpty() && upstreams().stream().anyMatch(withCredentials::contains)
-                || allPolicies().stream()
+    /** Whether its backends get credentials of the gateway. */
+    public boolean sendsCredentials(List<Upstream> all) {
+        Set<String> own = upstreams();
+        return setsCredential()
+                || all.stream()
+                        .anyMatch(upstream -> upstream.credentials().isPresent() && own.contains(upstream.name()));
+    }
+
+    /** Whether it or one of its policies puts a credential of the gateway into a header or parameter. */
+    public boolean setsCredential() {
+        return allPolicies().stream()
                         .anyMatch(policy -> policy instanceof Policy.Headers headers
                                 ? headers.request().setsCredential()
                                 : policy instanceof RewritePolicy rewrite && rewrite.setsCredential())

@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param step an index of the plan's steps
  * @param sinceMillis when the step began, or when the rollout ended
+ * @param startMillis when the first step began; 0 if 0.5.0 has stored it
  * @param reason why it has ended; empty while it runs
  */
 public record Rollout(
@@ -22,6 +23,7 @@ public record Rollout(
         State state,
         int step,
         long sinceMillis,
+        long startMillis,
         String reason) {
 
     /** 100% in the unit of shares. */
@@ -58,12 +60,12 @@ public record Rollout(
     /** The following step, or the completed rollout. */
     public Rollout advanced(long nowMillis, String evidence) {
         return step + 1 < plan.steps.size()
-                ? new Rollout(route, from, to, plan, by, state, step + 1, nowMillis, "")
+                ? new Rollout(route, from, to, plan, by, state, step + 1, nowMillis, startMillis, "")
                 : ended(State.COMPLETED, nowMillis, evidence);
     }
 
     public Rollout ended(State outcome, long nowMillis, String why) {
-        return new Rollout(route, from, to, plan, by, outcome, step, nowMillis, why);
+        return new Rollout(route, from, to, plan, by, outcome, step, nowMillis, startMillis, why);
     }
 
     /** What the route's {@code to} has to be. */

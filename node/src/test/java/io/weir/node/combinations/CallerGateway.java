@@ -86,7 +86,7 @@ final class CallerGateway implements AutoCloseable {
     /** Each response has its number. The request chooses its status, its cost and its Cache-Control. */
     private static String respond(WireMessage request) {
         String body = "{\"access_token\":\"t" + RESPONSES.incrementAndGet()
-                + "\",\"token_type\":\"bearer\",\"expires_in\":600,\"zero\":0}";
+                + "\",\"token_type\":\"bearer\",\"expires_in\":600,\"zero\":0,\"active\":true,\"sub\":\"7\"}";
         return "HTTP/1.1 " + request.field("Status").orElse("200")
                 + " Any\r\nContent-Type: application/json\r\nCache-Control: "
                 + request.field("Control").orElse("max-age=600") + "\r\nX-Cost: "

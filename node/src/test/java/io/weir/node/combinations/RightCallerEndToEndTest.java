@@ -448,6 +448,13 @@ class RightCallerEndToEndTest {
         assertThat(gateway.statuses(3, "/v/a", sentBy("192.0.2.42"))).doesNotContain(200, 403);
         gateway.statuses(2, "/v/a", "V: v2", "Status: 404", sentBy("192.0.2.43"));
         awaitOnlyBanned("picky", "192.0.2.43");
+
+        String byPath = both.replace("name: v, path: /v, versioning: { by: \"header:V\" }", "name: w, path: /w");
+        cluster.configure(byPath);
+        cluster.configure(byPath.replace(", { name: v2, to: app }", ""));
+        gateway.statuses(3, "/w/v2/a", "Status: 404", sentBy("192.0.2.44"));
+        gateway.statuses(2, "/w/v1/a", "Status: 404", sentBy("192.0.2.45"));
+        awaitOnlyBanned("picky", "192.0.2.43", "192.0.2.45");
     }
 
     @Test
@@ -493,5 +500,24 @@ class RightCallerEndToEndTest {
                 () -> "the bill",
                 () -> gateway.billOf("partly").path("requests").asInt() == 1);
         assertThat(gateway.billOf("partly").path("units").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void subjectsOfTwoIntrospectionServersAreTwoCallers() {
+        gateway.configure(
+                """
+              - name: asked
+                authenticate:
+                  any-of:
+                    - introspection: { endpoint: "http://@APP@/a", client-id: a, client-secret: "@SECRET@", from: { header: A } }
+                    - introspection: { endpoint: "http://@APP@/b", client-id: a, client-secret: "@SECRET@", from: { header: B } }
+              - { name: of-each, cache: { key: { consumer: true } } }
+            routes: [{ name: asked, match: { path: /asked }, policies: [asked, of-each], to: app }]
+            """);
+        assertThat(Stream.of("A: t", "B: t", "A: t")
+                        .map(token -> gateway.get("/asked", token).body())
+                        .distinct())
+                .hasSize(2)
+                .allMatch(body -> body.contains("active"));
     }
 }

@@ -183,7 +183,7 @@ final class PartScope {
         }
     }
 
-    /** The prices on a route apply to all its budgets, also to that of a plan or of another part. */
+    /** The prices on a route apply to all its budgets that have none, also to that of a plan or of another part. */
     private void checkPrices(GatewayConfig live, GatewayConfig document) {
         Set<String> own = names(after, "policies");
         if (Stream.of(live, document)
@@ -209,13 +209,14 @@ final class PartScope {
                     .forEach(plan -> require(scope.plans(), plan, action + "of the plan " + plan, "plans"));
             if (!prices(route, own::contains).isEmpty()) {
                 route.allPolicies().stream()
-                        .filter(policy -> policy.counts().stream()
-                                .anyMatch(counts -> counts.kind().equals("budget")))
+                        .filter(policy -> policy.pricing().isEmpty()
+                                && policy.counts().stream()
+                                        .anyMatch(counts -> counts.kind().equals("budget")))
                         .map(Policy::name)
                         .filter(name -> !own.contains(name) && !Policy.isImplied(name))
                         .filter(name -> repriced
-                                || former.stream()
-                                        .noneMatch(old -> old.policyNames().contains(name)))
+                                || former.stream().noneMatch(old -> old.allPolicies().stream()
+                                        .anyMatch(policy -> policy.name().equals(name))))
                         .forEach(name -> require(scope.policies(), name, action + name, "policies"));
             }
         }

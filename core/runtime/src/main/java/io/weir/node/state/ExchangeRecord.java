@@ -74,6 +74,8 @@ public class ExchangeRecord implements FilterContext.Log {
     private @Nullable Blame statedBlame;
     /** Of the last response of a backend, before any policy has changed it; 0 without one. */
     public int backendStatus;
+    /** Whether the upstream that responded has credentials. */
+    public boolean upstreamCredentials;
     /** What is wrong with a head that could not be read; a fixed text. */
     public @Nullable String headFault;
 
@@ -211,6 +213,7 @@ public class ExchangeRecord implements FilterContext.Log {
         policy = null;
         statedBlame = null;
         backendStatus = 0;
+        upstreamCredentials = false;
         headFault = null;
         trace = null;
         traceExported = false;
@@ -282,7 +285,7 @@ public class ExchangeRecord implements FilterContext.Log {
     /**
      * Whose fault the response is, if it is an error.
      *
-     * @param sendsCredentials whether the backends of its route get credentials of the gateway
+     * @param sendsCredentials whether its route puts credentials of the gateway into requests
      */
     public Blame blame(boolean sendsCredentials) {
         if (statedBlame != null) {
@@ -294,8 +297,9 @@ public class ExchangeRecord implements FilterContext.Log {
         if (problemType != null) {
             return Blame.ofProblem(problemType);
         }
-        boolean ofBackend = backendStatus != 0 || cache != null;
-        return switch (sendsCredentials && ofBackend ? backendStatus >= 400 ? backendStatus : effectiveStatus() : 0) {
+        // A cached response may have been for an upstream with credentials.
+        boolean ownCredentials = backendStatus == 0 ? cache != null : sendsCredentials || upstreamCredentials;
+        return switch (!ownCredentials ? 0 : backendStatus >= 400 ? backendStatus : effectiveStatus()) {
             case 401, 403, 407 -> Blame.GATEWAY;
             // All clients use the gateway's one account at the backend.
             case 402, 429 -> Blame.SHARED;

@@ -27,7 +27,8 @@ public interface FormerRoutes {
         /** Whether a request that matches both would have had this route. Only the plain beginnings of their paths are compared. */
         public boolean precedes(RoutePlan other) {
             return !route.equals(other.name())
-                    && !(api.equals(other.api()) && other.version() != null)
+                    && !(api.equals(other.api()) && other.version() != null && path.equals(other.path()))
+                    && (other.api() == null || other.version() != null || api.equals(other.api()))
                     && plainLength(path) >= plainLength(other.path());
         }
 

@@ -1,5 +1,6 @@
 package io.weir.node.auth;
 
+import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.config.parse.Suggestion;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,13 +123,22 @@ public final class AuthenticateFilter implements Filter {
         List<Authenticator> authenticators = new ArrayList<>();
         FailedLoginLimiter guesses = state.guesses(policy);
         CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());
-        AuthenticatorContext parts = new AuthenticatorContext(consumers, ports, state, stripping, guesses, issuers);
+        boolean severalServers = policy.requirement().credentials().stream()
+                        .flatMap(one -> one instanceof Credential.Introspection asked
+                                ? Stream.of(asked.endpoint())
+                                : Stream.empty())
+                        .distinct()
+                        .count()
+                > 1;
+        AuthenticatorContext parts =
+                new AuthenticatorContext(consumers, ports, state, stripping, guesses, issuers, severalServers);
         CredentialRequirement need = need(policy.requirement(), parts, authenticators);
         List<Authenticator> strippers = new ArrayList<>();
         if (policy.forwardCredentials()) {
             need(
                     policy.requirement(),
-                    new AuthenticatorContext(consumers, ports, state, new CredentialStripper(false), guesses, issuers),
+                    new AuthenticatorContext(
+                            consumers, ports, state, new CredentialStripper(false), guesses, issuers, severalServers),
                     strippers);
         }
         IdentityHeaderTemplates forwarded = new IdentityHeaderTemplates(policy.forward());

@@ -106,6 +106,7 @@ interface Authenticator {
      * The dependencies of one policy's authenticators.
      *
      * @param issuers the token endpoints of the configuration, by their issuers
+     * @param severalServers whether the policy introspects tokens at more than one endpoint
      */
     record AuthenticatorContext(
             ConsumerIndex consumers,
@@ -113,14 +114,15 @@ interface Authenticator {
             AuthenticationState state,
             CredentialStripper stripping,
             FailedLoginLimiter guesses,
-            Map<String, OwnIssuer> issuers) {
+            Map<String, OwnIssuer> issuers,
+            boolean severalServers) {
         AuthenticatorContext(
                 ConsumerIndex consumers,
                 AuthPorts ports,
                 AuthenticationState state,
                 CredentialStripper stripping,
                 FailedLoginLimiter guesses) {
-            this(consumers, ports, state, stripping, guesses, Map.of());
+            this(consumers, ports, state, stripping, guesses, Map.of(), false);
         }
     }
 

@@ -8,6 +8,7 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.value.Unicode;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class TokenIdentities {
     private final ClaimMapping mapping;
     private final String method;
     private final List<String> keptGroups;
+    private String defaultIssuer = "";
 
     TokenIdentities(
             ConsumerIndex consumers,
@@ -51,6 +53,12 @@ final class TokenIdentities {
         this.method = method;
     }
 
+    /** Keeps the subjects of servers apart that send no {@code iss}. Call it before the first use; empty for none. */
+    TokenIdentities withDefaultIssuer(String name) {
+        defaultIssuer = name;
+        return this;
+    }
+
     /** Whether the token with these claims was revoked. */
     boolean isRevoked(Map<String, Object> claims) {
         String id = Claims.text(claims, "jti");
@@ -61,6 +69,10 @@ final class TokenIdentities {
     @Nullable
     Identity of(Map<String, Object> issued) {
         Map<String, Object> claims = Claims.verified(issued, true);
+        if (!defaultIssuer.isEmpty() && !claims.containsKey("iss")) {
+            claims = new HashMap<>(claims);
+            claims.put("iss", defaultIssuer);
+        }
         String subject = subject(claims);
         if (subject.isEmpty() || subject.length() > MAX_NAME_LENGTH || isRevoked(claims)) {
             return null;

@@ -45,7 +45,7 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
 
     /**
      * @param proxies the trusted ones, by listener
-     * @param withCredentials the routes whose backends get credentials of the gateway
+     * @param withCredentials the routes that put credentials of the gateway into requests
      */
     BanFilter(BanPolicy policy, Bans bans, Map<String, AddressSet> proxies, Set<String> withCredentials) {
         this.withCredentials = withCredentials;

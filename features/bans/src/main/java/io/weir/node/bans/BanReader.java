@@ -116,11 +116,10 @@ final class BanReader {
                 warnings.add(start + "server errors never count, because they are not the fault of a client");
             }
             if (policy.on().stream().anyMatch(OF_CREDENTIALS::contains)) {
-                Set<String> withCredentials = config.upstreamsWithCredentials();
                 routes.stream()
                         .filter(route -> route.policyNames().contains(policy.name())
                                 && !route.has(Policy.Authenticate.class)
-                                && route.sendsCredentials(withCredentials))
+                                && route.sendsCredentials(config.upstreams()))
                         .findFirst()
                         .ifPresent(route -> warnings.add(start + "a 401 or 403 from the backend of " + route.label()
                                 + " does not count, because it may be about the credentials that the gateway sends"));

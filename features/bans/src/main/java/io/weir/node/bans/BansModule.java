@@ -56,9 +56,8 @@ public final class BansModule implements NodeModule {
         Map<String, AddressSet> proxies = config.listeners().stream()
                 .collect(
                         Collectors.toUnmodifiableMap(Listener::name, listener -> AddressSet.parse(listener.trusted())));
-        Set<String> upstreams = config.upstreamsWithCredentials();
         Set<String> withCredentials = RouteDescription.of(config).stream()
-                .filter(route -> route.sendsCredentials(upstreams))
+                .filter(RouteDescription::setsCredential)
                 .map(RouteDescription::name)
                 .collect(Collectors.toUnmodifiableSet());
         // A listener and a route share the filter of a policy, so that a request counts once.

@@ -20,7 +20,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -47,6 +46,7 @@ final class DownloadedList implements AddressList {
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration FIRST_RETRY = Duration.ofSeconds(30);
     private static final Duration MAX_RETRY_AFTER = Duration.ofDays(1);
     private static final int MAX_DOUBLINGS = 10;
@@ -166,6 +166,7 @@ final class DownloadedList implements AddressList {
     /** The server is asked unless the node whose turn it is has a newer copy, or has been told to wait. */
     private CompletableFuture<Result> fetch(Instant now, Duration recent, Duration timeout) {
         attempt = new CompletableFuture<>();
+        Instant begun = clock.instant();
         long own = status.date().toEpochMilli();
         Predicate<SourceCopies.Offer> isNewer = offer -> offer.dateMillis() > own;
         try {
@@ -182,7 +183,13 @@ final class DownloadedList implements AddressList {
                 .thenApply(offered -> offered.filter(isNewer.or(offer -> offer.notBeforeMillis() > now.toEpochMilli())))
                 .thenCompose(offer -> offer.isPresent()
                         ? CompletableFuture.<Result>completedFuture(any -> use(offer.get(), isNewer.test(offer.get())))
-                        : download(url, timeout, 0).<Result>thenApply(reply -> then -> use(reply, then)));
+                        : download(url, rest(timeout, begun), 0).<Result>thenApply(reply -> then -> use(reply, then)));
+    }
+
+    private Duration rest(Duration timeout, Instant begun) {
+        return Collections.max(List.of(
+                MIN_TIMEOUT,
+                timeout.minus(Duration.between(begun, clock.instant()).abs())));
     }
 
     private static Duration pause(int failures, Duration refresh) {
@@ -287,8 +294,12 @@ final class DownloadedList implements AddressList {
     }
 
     /** After a restart, the date of the copy says when the next download is due. */
-    private void confirm(Instant date) throws IOException {
-        Files.setLastModifiedTime(copy, FileTime.from(date));
+    private void confirm(Instant date) {
+        if (!copy.toFile().setLastModified(date.toEpochMilli())) {
+            // The copy is gone, so the next download must bring the whole list.
+            conditions = Map.of();
+            sha256 = "";
+        }
         status.confirmed(date);
     }
 

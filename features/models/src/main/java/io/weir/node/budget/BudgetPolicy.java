@@ -69,7 +69,8 @@ public record BudgetPolicy(
 
     @Override
     public Optional<?> pricing() {
-        return Optional.of(List.of(prices.values(), tools.values())).filter(any -> hasPrices());
+        return Optional.of(List.of(prices.values(), tools.values(), allowed, freeUsage, otherOperations.patterns()))
+                .filter(any -> hasPrices());
     }
 
     @Override

@@ -106,7 +106,7 @@ public record ModelsPolicy(
         Map<String, Set<String>> all = new HashMap<>();
         plans.forEach((plan, list) -> all.put("plan " + plan, list.values().keySet()));
         consumers.forEach((consumer, list) ->
-                all.put("consumer " + consumer, list.values().keySet()));
+                all.put(OF_CONSUMER + consumer, list.values().keySet()));
         return all;
     }
 

@@ -36,7 +36,7 @@ final class RolloutEdits {
     /** What the end of a running rollout undoes. It is not known who has started one on a team's route. */
     Rollbacks.Rollback undoing(Parts parts, Rollout rollout) {
         return new Rollbacks.Rollback(
-                rollout.sinceMillis() - rollout.step() * rollout.plan().eachMillis(),
+                rollout.startMillis() > 0 ? rollout.startMillis() : rollout.sinceMillis(),
                 List.of(rollout.route()),
                 !index.holder(parts, "routes", rollout.route()).equals(Optional.of(Parts.MAIN)));
     }

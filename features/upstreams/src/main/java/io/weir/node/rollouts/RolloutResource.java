@@ -85,6 +85,7 @@ public final class RolloutResource implements AdminExtension {
                                 Rollout.State.RUNNING,
                                 0,
                                 rollouts.nowMillis(),
+                                rollouts.nowMillis(),
                                 "");
                         return rollouts.edits.apply(parts, rollout);
                     });

@@ -18,7 +18,7 @@ class RolloutCountersTest {
         Rollout.Plan plan = new Rollout.Plan(List.of(5000), 1000, 50, 5000);
         RolloutCounters counters = new RolloutCounters(upstream -> 0);
         counters.follow(
-                List.of(new Rollout(failed.route.name(), "old", "new", plan, "", Rollout.State.RUNNING, 0, 0, "")));
+                List.of(new Rollout(failed.route.name(), "old", "new", plan, "", Rollout.State.RUNNING, 0, 0, 0, "")));
 
         counters.accept(failed);
         failed.onHold = true;

@@ -15,6 +15,7 @@ public final class Claims {
     /** See {@link #verified}. */
     public static final String UNVERIFIED_EMAIL = "unverified_email";
 
+    private static final String EMAIL = "email";
     private static final double LATEST = 1e15;
     /** Beyond this an exponent is kept: 1e999999999 would fill the heap. */
     private static final int MAX_PLAIN_SCALE = 40;
@@ -47,29 +48,35 @@ public final class Claims {
 
     /**
      * The claims in which each {@code email} that the issuer has not verified is named {@link #UNVERIFIED_EMAIL}, also in nested objects.
-     * Users can often type any address (OpenID Connect Core §5.7). The claims of an identity have passed through this.
+     * Users can often type any address (OpenID Connect Core §5.7). Identities from the tokens of other issuers have such claims.
      *
      * @param trustUnflagged whether an address counts if the issuer does not say whether it is verified
      */
-    @SuppressWarnings("ReferenceEquality") // unchanged claims are not copied
     public static Map<String, Object> verified(Map<String, Object> claims, boolean trustUnflagged) {
         Map<String, Object> result = claims;
-        Object flag = claims.get("email_verified");
-        if (claims.containsKey("email")
-                && !(flag == null ? trustUnflagged : scalar(flag).equals("true"))) {
-            result = new LinkedHashMap<>(claims);
-            result.put(UNVERIFIED_EMAIL, result.remove("email"));
-        }
         for (Map.Entry<String, Object> claim : claims.entrySet()) {
-            if (claim.getValue() instanceof Map<?, ?> nested && result.containsKey(claim.getKey())) {
-                Map<String, Object> inner = verified(asClaims(nested), trustUnflagged);
-                if (inner != nested) {
-                    result = result == claims ? new LinkedHashMap<>(claims) : result;
-                    result.put(claim.getKey(), inner);
-                }
+            String name = claim.getKey();
+            Object flag = name.endsWith(EMAIL) ? claims.get(name + "_verified") : null;
+            boolean unverified = flag == null
+                    ? !trustUnflagged && name.equals(EMAIL)
+                    : !scalar(flag).equals("true");
+            Object value = inner(claim.getValue(), trustUnflagged);
+            if (unverified || !Objects.equals(value, claim.getValue())) {
+                result = new LinkedHashMap<>(result);
+                result.remove(name);
+                result.put(
+                        unverified ? name.substring(0, name.length() - EMAIL.length()) + UNVERIFIED_EMAIL : name,
+                        value);
             }
         }
         return result;
+    }
+
+    private static Object inner(Object value, boolean trustUnflagged) {
+        if (value instanceof List<?> items && items.stream().anyMatch(Map.class::isInstance)) {
+            return items.stream().map(item -> inner(item, trustUnflagged)).toList();
+        }
+        return value instanceof Map<?, ?> nested ? verified(asClaims(nested), trustUnflagged) : value;
     }
 
     /** A string, boolean or number with the digits that it has in the token; empty for other values. */

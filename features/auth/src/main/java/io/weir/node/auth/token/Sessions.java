@@ -330,8 +330,12 @@ public final class Sessions {
                 }
             });
             policy.claims().forEach(name -> keep(kept, claims, name));
-            if (kept.containsKey("email") && !Claims.verified(claims, true).containsKey("email")) {
-                keep(kept, claims, "email_verified");
+            // Without its flag, an address that is not verified would count as verified.
+            for (String name : List.copyOf(kept.keySet())) {
+                if (name.endsWith("email")
+                        && !Claims.text(claims, name + "_verified").equals("true")) {
+                    keep(kept, claims, name + "_verified");
+                }
             }
             policy.mapping()
                     .groups()

@@ -35,6 +35,17 @@ final class SessionClaimsTest {
                 ((Policy.Authenticate) policy).requirement().credentials().get(0);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"email", "user.email"})
+    void aSessionRemembersThatAnAddressIsNotVerified(String name) {
+        for (boolean verified : List.of(true, false)) {
+            Map<String, Object> user = Map.of("email", "a@example.com", "email_verified", verified);
+            Map<String, Object> kept = SessionClaims.of(
+                    policy(", claims: [" + name + "]"), name.equals("email") ? user : Map.of("user", user), "");
+            assertThat(Claims.text(Claims.verified(kept, true), name)).isEqualTo(verified ? "a@example.com" : "");
+        }
+    }
+
     @Test
     void aSessionRemembersThatGroupsWereLeftOut() {
         Map<String, Object> overage = Map.of(

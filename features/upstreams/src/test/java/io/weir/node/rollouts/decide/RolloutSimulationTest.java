@@ -24,6 +24,7 @@ class RolloutSimulationTest {
             Rollout.State.RUNNING,
             0,
             0,
+            0,
             "");
     private static final int ROLLOUTS = Scale.of(100, 1000);
     private static final int LOOK_SECONDS = Scale.of(20, 2);
