@@ -1,9 +1,7 @@
 package io.weir.config.access;
 
-import io.weir.config.model.Credential;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
@@ -65,8 +63,8 @@ final class BackendGains {
                 gains.add(route, others, "the route now leads to the upstream " + upstream.name());
             }
         }
-        if (checksTokensLess(route, former)) {
-            gains.add(route, List.of(), "the route accepts tokens of another age, type or algorithm");
+        if (CredentialChecks.areLaxer(route, former)) {
+            gains.add(route, List.of(), "the route checks credentials less strictly");
         }
         if (!powers(former, oldUpstreams).containsAll(powers(route, upstreams)) || isLessConfined(route, former)) {
             gains.add(route, List.of(), "the route gives other files, credentials or operations");
@@ -83,33 +81,6 @@ final class BackendGains {
     boolean shareServer(RouteDescription route, RouteDescription former) {
         return former.upstreams().stream().anyMatch(route.upstreams()::contains)
                 || !Collections.disjoint(servers(route, upstreams), servers(former, oldUpstreams));
-    }
-
-    private static boolean checksTokensLess(RouteDescription route, RouteDescription former) {
-        return tokens(route).anyMatch(now -> {
-            List<Credential.Jwt> earlier = tokens(former)
-                    .filter(old -> !Collections.disjoint(old.issuers(), now.issuers()))
-                    .toList();
-            return !earlier.isEmpty()
-                    && earlier.stream()
-                            .noneMatch(old -> now.leeway().compareTo(old.leeway()) <= 0
-                                    && old.maxAge()
-                                            .map(most -> now.maxAge()
-                                                    .filter(age -> age.compareTo(most) <= 0)
-                                                    .isPresent())
-                                            .orElse(true)
-                                    && (old.type().isEmpty() || old.type().equals(now.type()))
-                                    && (old.keys().getClass() != now.keys().getClass()
-                                            || old.algorithms().isEmpty()
-                                            || !now.algorithms().isEmpty()
-                                                    && old.algorithms().containsAll(now.algorithms())));
-        });
-    }
-
-    private static Stream<Credential.Jwt> tokens(RouteDescription route) {
-        return route.policies(Policy.Authenticate.class)
-                .flatMap(policy -> policy.requirement().credentials().stream())
-                .flatMap(one -> one instanceof Credential.Jwt jwt ? Stream.of(jwt) : Stream.empty());
     }
 
     private Stream<List<Grant>> grantsAt(String server) {

@@ -4,9 +4,11 @@ import io.weir.config.access.Condition.Kind;
 import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RouteDescription;
 import io.weir.protocol.admin.AccessReport.Gain;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,9 +17,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -91,6 +95,8 @@ final class ConsumerGains {
                         Collectors.toMap(Consumer::name, Function.identity(), (one, other) -> one, LinkedHashMap::new));
         Map<String, Consumer> holders = new HashMap<>();
         before.forEach(consumer -> consumer.apiKeys().forEach(key -> holders.put(key.sha256(), consumer)));
+        Map<Object, Consumer> signers = new HashMap<>();
+        before.forEach(consumer -> consumer.signatureKeys().forEach(key -> signers.put(key.material(), consumer)));
         for (Consumer consumer : after) {
             Consumer former = known.remove(consumer.name());
             if (consumer.equals(former)) {
@@ -118,14 +124,26 @@ final class ConsumerGains {
                             && former.certificates().containsAll(consumer.certificates()))) {
                 note(consumer.name(), caller.withOnly(Set.of(Login.CredentialType.CERTIFICATE)), stranger.unnamed());
             }
-            consumer.apiKeys().stream()
-                    .flatMap(key -> Stream.ofNullable(holders.get(key.sha256())))
+            if (former != null && !former.plan().equals(consumer.plan())) {
+                former.plan()
+                        .ifPresent(plan -> addOnRoutes(
+                                consumer, "its plan had a list of models", policy -> policy.allowedByCaller()
+                                        .containsKey(Policy.OF_PLAN + plan)));
+            }
+            Stream.concat(
+                            consumer.apiKeys().stream().map(key -> holders.get(key.sha256())),
+                            consumer.signatureKeys().stream().map(key -> signers.get(key.material())))
+                    .filter(Objects::nonNull)
                     .filter(holder -> former != null && !holder.name().equals(consumer.name()))
                     .forEach(holder -> note(consumer.name(), caller, Caller.of(holder, now)));
         }
         // Its name is free for the subject of a token.
         known.values()
                 .forEach(removed -> note(removed.name(), Caller.undeclared(removed.name()), Caller.of(removed, now)));
+        known.values().stream()
+                .filter(Consumer::disabled)
+                .forEach(removed -> addOnRoutes(
+                        removed, "the name is no longer that of a disabled consumer", ConsumerGains::asksForName));
         alike.forEach((callers, names) -> byGrants.forEach((grants, reached) -> {
             for (Grant gained : AccessGains.subtract(left(callers.get(0), grants), left(callers.get(1), grants))) {
                 String who = (names.size() == 1 ? "the consumer " : "the consumers ") + Gain.some(names) + " "
@@ -137,6 +155,28 @@ final class ConsumerGains {
                         reached);
             }
         }));
+    }
+
+    private void addOnRoutes(Consumer consumer, String reason, Predicate<Policy> affected) {
+        Set<Policy> policies =
+                gains.after.config().policies().stream().filter(affected).collect(Collectors.toSet());
+        if (!policies.isEmpty()) {
+            gains.add(
+                    "the consumer " + consumer.name(),
+                    true,
+                    reason,
+                    gains.after.routes().stream()
+                            .filter(route -> route.allPolicies().stream().anyMatch(policies::contains))
+                            .map(RouteDescription::name)
+                            .toList());
+        }
+    }
+
+    private static boolean asksForName(Policy policy) {
+        return policy instanceof Policy.Authenticate authenticate
+                && authenticate.requirement().credentials().stream()
+                        .anyMatch(one -> one instanceof Credential.ForwardAuth forward
+                                && forward.consumerField().isPresent());
     }
 
     /** Whoever has one key does not have the others. */

@@ -2,13 +2,19 @@ package io.weir.config.access;
 
 import io.weir.config.access.Condition.Kind;
 import io.weir.config.model.Listener;
+import io.weir.config.model.Listener.ListenerTls.Client;
 import io.weir.config.model.RouteDescription;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The gains from who can connect, and from whom a listener believes. */
 final class ListenerGains {
@@ -22,7 +28,11 @@ final class ListenerGains {
                             known.stream().filter(one -> one.address().equals(listener.address())))
                     .findFirst()
                     .orElse(null);
-            if (listener.tcp().isPresent() || listener.equals(former)) {
+            if (listener.equals(former)) {
+                continue;
+            }
+            compareTcp(gains, listener, former);
+            if (listener.tcp().isPresent()) {
                 continue;
             }
             if (former == null) {
@@ -32,19 +42,7 @@ final class ListenerGains {
             if (isWider(listener.address().host(), former.address().host())) {
                 add(gains, listener, "the listener has the address " + listener.address(), any -> true);
             }
-            if (requiresCertificates(former)
-                    && (!requiresCertificates(listener) || !authorities(former).containsAll(authorities(listener)))) {
-                add(gains, listener, "the listener admits other client certificates, or none", any -> true);
-            } else if (!authorities(former).containsAll(authorities(listener))) {
-                add(
-                        gains,
-                        listener,
-                        "the listener trusts other authorities",
-                        grant -> grant.requires(Kind.CERTIFICATE)
-                                || grant.logins().stream()
-                                        .anyMatch(login -> login.type() == Login.CredentialType.CERTIFICATE
-                                                || login.type() == Login.CredentialType.COMMON_NAME));
-            }
+            compareSites(gains, listener, former);
             if (!namesClientsAlike(listener, former)) {
                 boolean routesByAddress = gains.after.routes().stream()
                         .anyMatch(route -> !route.match().extras().addresses().isEmpty() && Access.isClosed(route));
@@ -55,6 +53,91 @@ final class ListenerGains {
                         grant -> routesByAddress || grant.conditions().stream().anyMatch(ListenerGains::readsAddress));
             }
         }
+    }
+
+    /** A connection that is forwarded as TCP passes none of the guards of the routes to its upstream. */
+    private static void compareTcp(AccessGains gains, Listener listener, @Nullable Listener former) {
+        Set<String> added = tcpUpstreams(listener);
+        added.removeAll(
+                former == null
+                                || isWider(
+                                        listener.address().host(),
+                                        former.address().host())
+                        ? Set.of()
+                        : tcpUpstreams(former));
+        if (!added.isEmpty()) {
+            gains.add(
+                    "clients of the listener " + listener.name(),
+                    false,
+                    "it forwards TCP to the route's upstream",
+                    gains.after.routes().stream()
+                            .filter(route -> !Collections.disjoint(route.upstreams(), added))
+                            .map(RouteDescription::name)
+                            .toList());
+        }
+    }
+
+    private static Set<String> tcpUpstreams(Listener listener) {
+        return Stream.concat(listener.tcp().stream(), listener.passthrough().stream())
+                .flatMap(tcp -> tcp.upstreams().stream())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Each host and wildcard of a site stands for its requests, and the empty host for all others. */
+    private static void compareSites(AccessGains gains, Listener listener, Listener former) {
+        Set<String> hosts = new TreeSet<>(Set.of(""));
+        Stream.concat(listener.sites().stream(), former.sites().stream()).forEach(site -> hosts.addAll(site.hosts()));
+        for (String host : hosts) {
+            Optional<Listener.Site> site = siteOf(listener, host);
+            Optional<Listener.Site> earlier = siteOf(former, host);
+            Optional<Client> now = clientOf(listener, site);
+            Optional<Client> before = clientOf(former, earlier);
+            boolean trustsOthers = now.isPresent()
+                    && !now.map(ListenerGains::authorities).equals(before.map(ListenerGains::authorities));
+            Predicate<RouteDescription> ofHost = route -> mayServe(route, host, hosts);
+            if (isRequired(before) && (!isRequired(now) || trustsOthers)) {
+                add(gains, listener, "the listener admits other client certificates, or none", ofHost, any -> true);
+            } else if (trustsOthers) {
+                add(gains, listener, "the listener trusts other authorities", ofHost, ListenerGains::readsCertificate);
+            }
+            site.map(Listener.Site::name)
+                    .filter(name -> !earlier.map(Listener.Site::name).equals(Optional.of(name)))
+                    .ifPresent(name -> add(
+                            gains,
+                            listener,
+                            "the site " + name + " has other hosts",
+                            ofHost.and(route -> route.match().extras().sites().contains(name)),
+                            any -> true));
+        }
+    }
+
+    private static Optional<Listener.Site> siteOf(Listener listener, String host) {
+        Optional<String> best = closest(listener.sites().stream().flatMap(site -> site.hosts().stream()), host);
+        return listener.sites().stream()
+                .filter(site ->
+                        best.map(site.hosts()::contains).orElse(site.hosts().isEmpty()))
+                .findFirst();
+    }
+
+    /** The host itself, or else the longest wildcard that has it. */
+    private static Optional<String> closest(Stream<String> patterns, String host) {
+        return patterns.filter(one -> one.equals(host) || one.startsWith("*") && host.endsWith(one.substring(1)))
+                .max(Comparator.comparingInt(one -> one.equals(host) ? Integer.MAX_VALUE : one.length()));
+    }
+
+    private static boolean mayServe(RouteDescription route, String host, Set<String> all) {
+        List<String> own = route.match().possibleHosts();
+        return own.isEmpty()
+                || closest(own.stream(), host).isPresent()
+                || own.stream()
+                        .anyMatch(one -> closest(all.stream(), one).orElse("").equals(host));
+    }
+
+    private static boolean readsCertificate(Grant grant) {
+        return grant.requires(Kind.CERTIFICATE)
+                || grant.logins().stream()
+                        .anyMatch(login -> login.type() == Login.CredentialType.CERTIFICATE
+                                || login.type() == Login.CredentialType.COMMON_NAME);
     }
 
     /** Fewer trusted networks can admit more too: a proxy then becomes the client, and its address may be allowed. */
@@ -74,8 +157,17 @@ final class ListenerGains {
                 || condition.kind() == Kind.PROVISO;
     }
 
-    /** New routes are reported by themselves. */
     private static void add(AccessGains gains, Listener listener, String reason, Predicate<Grant> affected) {
+        add(gains, listener, reason, any -> true, affected);
+    }
+
+    /** New routes are reported by themselves. */
+    private static void add(
+            AccessGains gains,
+            Listener listener,
+            String reason,
+            Predicate<RouteDescription> routes,
+            Predicate<Grant> affected) {
         Set<String> old =
                 gains.before.routes().stream().map(RouteDescription::name).collect(Collectors.toSet());
         gains.add(
@@ -84,6 +176,7 @@ final class ListenerGains {
                 reason,
                 gains.after.routes().stream()
                         .filter(route -> old.contains(route.name())
+                                && routes.test(route)
                                 && gains.after.exact(route).stream().anyMatch(affected))
                         .filter(route -> route.match().listeners().isEmpty()
                                 || route.match().listeners().contains(listener.name()))
@@ -97,20 +190,16 @@ final class ListenerGains {
                 && !Set.of("127.0.0.1", "::1", "localhost").contains(host);
     }
 
-    private static boolean requiresCertificates(Listener listener) {
-        return clients(listener).anyMatch(client -> client.mode() == Listener.ListenerTls.Mode.REQUIRED);
+    private static boolean isRequired(Optional<Client> client) {
+        return client.filter(one -> one.mode() == Listener.ListenerTls.Mode.REQUIRED)
+                .isPresent();
     }
 
-    private static List<?> authorities(Listener listener) {
-        return clients(listener)
-                .map(client -> List.of(client.trust(), client.crl()))
-                .toList();
+    private static List<?> authorities(Client client) {
+        return List.of(client.trust(), client.crl());
     }
 
-    private static Stream<Listener.ListenerTls.Client> clients(Listener listener) {
-        return Stream.concat(
-                        Stream.of(listener.tls().flatMap(Listener.ListenerTls::client)),
-                        listener.sites().stream().map(Listener.Site::client))
-                .flatMap(Optional::stream);
+    private static Optional<Client> clientOf(Listener listener, Optional<Listener.Site> site) {
+        return site.flatMap(Listener.Site::client).or(() -> listener.tls().flatMap(Listener.ListenerTls::client));
     }
 }

@@ -84,6 +84,9 @@ public interface Policy {
     /** Comes before the name of a consumer in {@link #allowedByCaller}. */
     String OF_CONSUMER = "consumer ";
 
+    /** The same for a plan. */
+    String OF_PLAN = "plan ";
+
     /** As {@link #confinement}, for the callers that have a list of their own, by a text that names them. */
     default Map<String, Set<String>> allowedByCaller() {
         return Map.of();

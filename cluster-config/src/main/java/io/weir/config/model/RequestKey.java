@@ -44,9 +44,12 @@ public record RequestKey(Kind kind, String name) {
         return kind == Kind.CONSUMER || kind == Kind.CLAIM || kind == Kind.GROUP || kind == Kind.METADATA;
     }
 
-    /** Whether a route can reach only its own count, or that of the caller whom it serves. Clients and routes choose the other keys. */
+    /**
+     * Whether a route can reach only its own count, or that of the caller whom it serves. Clients and routes choose the other keys, or
+     * share the count for requests without the key.
+     */
     public boolean isConfined() {
-        return requiresConsumer() || kind == Kind.ADDRESS || kind == Kind.ROUTE;
+        return kind == Kind.CONSUMER || kind == Kind.ADDRESS || kind == Kind.ROUTE;
     }
 
     /** Whether it has the same value for all clients. */

@@ -13,6 +13,7 @@ import io.weir.node.testkit.NeedsFeature;
 import io.weir.protocol.admin.AccessReport.Gain;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -631,5 +632,55 @@ class AccessTest {
         assertThat(before).contains(edit[0]);
         assertThat(effects(before, before.replace(edit[0], edit[1])).newAccess())
                 .isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "hosts: [a.test, '*.b.test']>hosts: ['*.b.test'] | a sited",
+                "{name: rest}>{name: rest}, {name: open, hosts: [x.b.test]} | b",
+                "inner, hosts: [a.test, '*.b.test']>inner, hosts: [a.test, '*.b.test', c.test] | sited",
+                "file:ca.pem>file:other.pem | a b sited",
+                "{name: rest}>{name: rest}, {name: more, hosts: [d.test]} | ``",
+                "passthrough: {p.test: other}>passthrough: {p.test: app} | a b sited signed asked",
+                "replay: refuse>replay: allow | signed",
+                ", consumer-header: X-User> | asked",
+                "{name: off, disabled: true}>{name: other} | asked",
+                "name: one, signature-keys: [KEY]}, {name: two, groups: [staff], signature-keys: [OTHER]>name: one}, {name: two, groups: [staff], signature-keys: [KEY] | signed"
+            })
+    void namesTheRoutesThatAChangeOfSitesOrCredentialsOpens(String change, String routes) {
+        String before =
+                """
+            weir: 1
+            certificates: [{name: c, uploaded: true}]
+            upstreams: [{name: app, endpoints: ["127.0.0.1:1"]}, {name: other, endpoints: ["127.0.0.1:2"]}]
+            listeners:
+              - name: secure
+                address: 127.0.0.1:8443
+                tls: {certificates: [c]}
+                passthrough: {p.test: other}
+                sites: [{name: inner, hosts: [a.test, '*.b.test'], client: {mode: required, trust: "file:ca.pem"}}, {name: rest}]
+            policies:
+              - {name: signed, authenticate: {any-of: [{signature: {replay: refuse}}]}}
+              - {name: asked, authenticate: {any-of: [{forward-auth: {url: "http://127.0.0.1:3/", consumer-header: X-User}}]}}
+              - {name: staff, authorize: {group: staff}}
+            routes:
+              - {name: a, match: {hosts: [a.test]}, to: app}
+              - {name: b, match: {hosts: [x.b.test]}, to: app}
+              - {name: sited, match: {sites: [inner], hosts: [a.test, c.test], path: /sited}, to: app}
+              - {name: signed, match: {hosts: [s.test]}, policies: [signed, staff], to: app}
+              - {name: asked, match: {hosts: [f.test]}, policies: [asked], to: app}
+            consumers: [{name: off, disabled: true}, {name: one, signature-keys: [KEY]}, {name: two, groups: [staff], signature-keys: [OTHER]}]
+            """;
+        String[] edit = change.split(">", -1);
+        assertThat(before).contains(edit[0]);
+        UnaryOperator<String> filled =
+                text -> text.replaceAll("KEY|OTHER", "{id: $0, algorithm: hmac-sha256, secret: 'env:$0'}");
+        assertThat(effects(filled.apply(before), filled.apply(before.replace(edit[0], edit[1]))).newAccess().stream()
+                        .flatMap(gain -> gain.routes().stream())
+                        .distinct())
+                .containsExactlyInAnyOrder(routes.isEmpty() ? new String[0] : routes.split(" "));
     }
 }

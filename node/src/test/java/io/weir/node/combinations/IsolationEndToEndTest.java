@@ -150,6 +150,16 @@ class IsolationEndToEndTest {
                         }
                     }
                 }));
+        all.add(new Cause(
+                "a provider's account has no credit",
+                "budget: { key: consumer, amount: 9, per: day, other-operations: ['GET /**'], prices: { m: { input: 1, output: 1 } } }",
+                "policies: [key, b#, p#], to: keyed",
+                number -> asBob(number, "/a", "Status: 400")));
+        all.add(new Cause(
+                "the server for logins is overloaded",
+                "authenticate: { any-of: [{ forward-auth: { url: 'http://@APP@/', copy-request-headers: [Status] } }] }",
+                "policies: [b#, p#], to: app",
+                number -> asBob(number, "/a", "Status: 429")));
         return all;
     }
 

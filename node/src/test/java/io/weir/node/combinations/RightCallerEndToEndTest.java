@@ -281,9 +281,11 @@ class RightCallerEndToEndTest {
                 """
               - { name: logins, ban: { on: [401], count-on-listener: false } }
               - { name: of-backend, rate-limit: { key: all, rate: 100/s } }
+              - { name: of-team, rate-limit: { key: "metadata:team", rate: 100/s } }
+              - { name: once, idempotency: {} }
               - { name: of-client, rate-limit: { key: address, rate: 100/s } }
               - { name: dear, rate-limit: { key: consumer, rate: 100/s, cost: 2 } }
-            routes: [{ name: main, match: { path: /main }, policies: [key, of-backend, of-client, dear], to: app }]
+            routes: [{ name: main, match: { path: /main }, policies: [key, of-backend, of-client, of-team, once, dear], to: app }]
             plans: [{ name: metered, routes: ["*"], price: { unit: 1 } }]
             """);
         cluster.configure(main);
@@ -298,7 +300,21 @@ class RightCallerEndToEndTest {
                 .isEqualTo(200);
         String token = gateway.teamToken("team");
         try {
-            Map.of("own", 403, "dear", 403, "logins", 403, "of-backend", 403, "of-client", 200)
+            Map.of(
+                            "own",
+                            403,
+                            "dear",
+                            403,
+                            "logins",
+                            403,
+                            "of-backend",
+                            403,
+                            "of-team",
+                            403,
+                            "once",
+                            403,
+                            "of-client",
+                            200)
                     .forEach((policy, status) -> assertThat(gateway.putPart(token, part.formatted(policy)))
                             .as(policy)
                             .isEqualTo(status));

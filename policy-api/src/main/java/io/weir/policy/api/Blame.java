@@ -14,6 +14,11 @@ public enum Blame {
     /** The gateway, its configuration or a backend has failed. */
     GATEWAY;
 
+    /** That of a denial with this status by a server that the gateway has asked. Other statuses may be about the gateway's call. */
+    public static Blame ofAuthServer(int status) {
+        return status == 401 || status == 403 ? CLIENT : GATEWAY;
+    }
+
     /** That of a problem of this type, unless its filter has stated another. */
     public static Blame ofProblem(String type) {
         return switch (type) {

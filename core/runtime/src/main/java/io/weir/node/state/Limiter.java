@@ -55,6 +55,7 @@ public interface Limiter {
     final class LimitStatus {
         private long remaining;
         private long resetNanos;
+        private boolean precaution;
         private @Nullable QuotaEntry entry;
 
         /**
@@ -64,6 +65,16 @@ public interface Limiter {
         public void set(long newRemaining, long newResetNanos) {
             remaining = newRemaining;
             resetNanos = newResetNanos;
+            precaution = false;
+        }
+
+        /** Call after {@link #set}, if the node denies without knowing that the limit is used up. */
+        public void setPrecaution(boolean newPrecaution) {
+            precaution = newPrecaution;
+        }
+
+        public boolean isPrecaution() {
+            return precaution;
         }
 
         public void setEntry(QuotaEntry newEntry) {

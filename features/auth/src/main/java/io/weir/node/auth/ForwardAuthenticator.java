@@ -8,6 +8,7 @@ import io.weir.node.state.CoreContext;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.support.Failures;
 import io.weir.node.support.LogThrottle;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -197,6 +198,7 @@ final class ForwardAuthenticator implements Authenticator {
     }
 
     private static void relay(FilterContext exchange, HttpCalls.Reply reply) {
+        exchange.log().blame(Blame.ofAuthServer(reply.status()));
         pass(exchange, reply, PASSED_ON);
         String type = first(reply, "Content-Type");
         exchange.response().send(reply.status(), type == null ? "text/plain" : type, reply.body());

@@ -1,6 +1,9 @@
 package io.weir.node.bans;
 
 import io.weir.config.model.CallerNames;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.RouteDescription;
+import io.weir.config.parse.PolicyKind;
 import io.weir.node.bans.decide.Ban;
 import io.weir.node.bans.decide.BanKey;
 import io.weir.node.bans.decide.Prefix;
@@ -11,6 +14,7 @@ import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.RuleMatches;
 import io.weir.node.state.decide.AddressSet;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -23,6 +27,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,23 +38,52 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
     /** It takes the place of a 401 while an address is blocked for its wrong credentials. */
     private static final String TOO_MANY_FAILURES = "too-many-failures";
 
+    private static final Set<String> OF_MODELS = Set.of("models", "budget");
     private static final String UNKNOWN_VERSION = "unknown-version";
 
     private final BanPolicy policy;
     private final Bans bans;
     private final Map<String, AddressSet> proxies;
-    private final Set<String> withCredentials;
+    private final Routes routes;
     private final AddressSet allowed;
     private final Set<String> words;
     private final BitSet statuses = new BitSet();
     private final boolean countsAttacks;
 
     /**
-     * @param proxies the trusted ones, by listener
-     * @param withCredentials the routes that put credentials of the gateway into requests
+     * Names of routes.
+     *
+     * @param withCredentials those that put credentials of the gateway into requests
+     * @param ofModels those that lead to providers of models
      */
-    BanFilter(BanPolicy policy, Bans bans, Map<String, AddressSet> proxies, Set<String> withCredentials) {
-        this.withCredentials = withCredentials;
+    record Routes(Set<String> withCredentials, Set<String> ofModels) {
+        static Routes of(GatewayConfig config) {
+            List<RouteDescription> all = RouteDescription.of(config);
+            return new Routes(
+                    names(all, RouteDescription::setsCredential), names(all, route -> route.allPolicies().stream()
+                            .anyMatch(policy ->
+                                    OF_MODELS.contains(PolicyKind.of(policy).word()))));
+        }
+
+        private static Set<String> names(List<RouteDescription> all, Predicate<RouteDescription> wanted) {
+            return all.stream().filter(wanted).map(RouteDescription::name).collect(Collectors.toUnmodifiableSet());
+        }
+
+        Blame blame(ExchangeRecord record) {
+            String route = record.route == null ? "" : record.route.name();
+            boolean credentials = withCredentials.contains(route);
+            // Some providers report with 400 that the gateway's account has no credit.
+            return record.backendStatus == 400
+                            && (credentials || record.upstreamCredentials)
+                            && ofModels.contains(route)
+                    ? Blame.GATEWAY
+                    : record.blame(credentials);
+        }
+    }
+
+    /** @param proxies the trusted ones, by listener */
+    BanFilter(BanPolicy policy, Bans bans, Map<String, AddressSet> proxies, Routes routes) {
+        this.routes = routes;
         this.policy = policy;
         this.bans = bans;
         this.proxies = proxies;
@@ -164,7 +199,7 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
         boolean selected = selects(status, reason)
                 || TOO_MANY_FAILURES.equals(reason) && selects(401, DenialReason.WRONG_CREDENTIAL.word());
         if (!selected
-                || !policy.counts(record.blame(record.route != null && withCredentials.contains(record.route.name())))
+                || !policy.counts(routes.blame(record))
                 || (status == 404 || UNKNOWN_VERSION.equals(reason))
                         && lostRoute(exchange, record).isPresent()) {
             return null;

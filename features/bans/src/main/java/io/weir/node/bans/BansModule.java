@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -56,14 +55,11 @@ public final class BansModule implements NodeModule {
         Map<String, AddressSet> proxies = config.listeners().stream()
                 .collect(
                         Collectors.toUnmodifiableMap(Listener::name, listener -> AddressSet.parse(listener.trusted())));
-        Set<String> withCredentials = RouteDescription.of(config).stream()
-                .filter(RouteDescription::setsCredential)
-                .map(RouteDescription::name)
-                .collect(Collectors.toUnmodifiableSet());
+        BanFilter.Routes routes = BanFilter.Routes.of(config);
         // A listener and a route share the filter of a policy, so that a request counts once.
         Map<String, BanFilter> made = new HashMap<>();
         Function<BanPolicy, BanFilter> filterOf = policy -> made.computeIfAbsent(
-                policy.name(), name -> new BanFilter(policy, gateway.service(Bans.class), proxies, withCredentials));
+                policy.name(), name -> new BanFilter(policy, gateway.service(Bans.class), proxies, routes));
         filters.perPolicy(
                 Stage.MAINTENANCE, BanPolicy.class, policy -> policy.byConsumer() ? NO_FILTER : filterOf.apply(policy));
         filters.perPolicy(
@@ -93,7 +89,7 @@ public final class BansModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         Bans bans = admin.get(Bans.class);
-        admin.changes().addWarnings((before, next) -> suspended(bans, next));
+        admin.changes().addWarnings((before, next) -> suspended(bans, before, next));
         admin.add(
                 new BanResource(admin.config(), bans, admin.get(ConsumerKeys.class), admin.get(StoredConsumers.class)));
         RevisionBans ofRevisions = new RevisionBans(bans, admin.get(ConsumerKeys.class));
@@ -113,11 +109,14 @@ public final class BansModule implements NodeModule {
                 .toList());
     }
 
-    private static List<String> suspended(Bans bans, GatewayConfig next) {
+    private static List<String> suspended(Bans bans, GatewayConfig before, GatewayConfig next) {
+        List<BanPolicy> earlier = BanPolicy.in(before).toList();
         List<BanPolicy> policies = BanPolicy.in(next).toList();
         return bans
                 .unexpired()
-                .filter(ban -> !ban.shadow() && policies.stream().noneMatch(policy -> policy.has(ban)))
+                .filter(ban -> !ban.shadow()
+                        && earlier.stream().anyMatch(policy -> policy.has(ban))
+                        && policies.stream().noneMatch(policy -> policy.has(ban)))
                 .collect(Collectors.groupingBy(ban -> ban.key().policy(), TreeMap::new, Collectors.counting()))
                 .entrySet()
                 .stream()

@@ -34,6 +34,12 @@ public record IdempotencyPolicy(
         return methods.contains(head.methodText()) && head.indexOf(HeaderName.of(header), 0) >= 0;
     }
 
+    /** All its routes share one store. */
+    @Override
+    public boolean countsForOthers() {
+        return true;
+    }
+
     @Override
     public List<Counts> counts() {
         return List.of(new Counts("idempotency policy", name, List.of(scope), Counts.UNTIL_EXPIRY));

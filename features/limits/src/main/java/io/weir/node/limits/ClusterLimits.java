@@ -338,6 +338,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 return Admission.WAIT;
             }
             reply.set(0, LimitCell.resetNanos(admission));
+            reply.setPrecaution(cell == null || cell.isOwnerMissing(now));
             return Admission.DENIED;
         }
 

@@ -92,7 +92,7 @@ final class LeaseWaitQueue {
                     LOG.warn(
                             "Low on memory: the rate limits have too many keys in use, or too long ones, so new keys get 429");
                 }
-                tell(one, Admission.DENIED, 0, LOOK_AGAIN_NANOS);
+                tell(one, Admission.DENIED, 0, LOOK_AGAIN_NANOS, true);
                 continue;
             }
             ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, unknown -> new ArrayDeque<>(1));
@@ -115,7 +115,7 @@ final class LeaseWaitQueue {
                 return;
             }
             nodeLeases.decided(cell, 1);
-            decide(cell, queue.remove(), admission);
+            decide(cell, queue.remove(), admission, nowNanos);
         }
         waiting.remove(cell);
     }
@@ -126,7 +126,7 @@ final class LeaseWaitQueue {
         return overdueNanos < 0 || maxNanos > 0 && !clock.isMissed(overdueNanos);
     }
 
-    private void decide(LimitCell cell, Waiting one, long admission) {
+    private void decide(LimitCell cell, Waiting one, long admission, long nowNanos) {
         boolean admitAnyway = admission == LimitCell.WAIT && cell.key().limit().whenOwnerLost() == WhenOwnerLost.ADMIT;
         if (admission >= 0 || admitAnyway) {
             long left = admitAnyway ? cell.key().limit().burst() - 1 : admission;
@@ -134,13 +134,15 @@ final class LeaseWaitQueue {
                     one,
                     Admission.ADMITTED,
                     left,
-                    ClusterLimiter.fillNanos(cell.key().limit(), left));
+                    ClusterLimiter.fillNanos(cell.key().limit(), left),
+                    false);
         } else {
             tell(
                     one,
                     Admission.DENIED,
                     0,
-                    admission == LimitCell.WAIT ? LOOK_AGAIN_NANOS : LimitCell.resetNanos(admission));
+                    admission == LimitCell.WAIT ? LOOK_AGAIN_NANOS : LimitCell.resetNanos(admission),
+                    admission == LimitCell.WAIT || cell.isOwnerMissing(nowNanos));
         }
     }
 
@@ -155,9 +157,10 @@ final class LeaseWaitQueue {
         }
     }
 
-    private void tell(Waiting one, Admission admission, long remaining, long resetNanos) {
+    private void tell(Waiting one, Admission admission, long remaining, long resetNanos, boolean precaution) {
         LimitStatus reply = new LimitStatus();
         reply.set(remaining, resetNanos);
+        reply.setPrecaution(precaution);
         decided.computeIfAbsent(one.loop(), loop -> new ArrayList<>())
                 .add(() -> one.waiter().decided(admission, reply));
     }

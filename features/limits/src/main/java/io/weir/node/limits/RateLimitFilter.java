@@ -11,6 +11,7 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PortalLink;
 import io.weir.node.state.Replaying;
 import io.weir.node.state.Thresholds;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -195,7 +196,7 @@ public final class RateLimitFilter implements Filter {
         }
         exchange.response().addHeader("Retry-After", Long.toString(Math.max(1, resetSeconds)));
         exchange.log().deniedBy(terms.name);
-        exchange.log().blame(KeyReader.blame(keys, exchange));
+        exchange.log().blame(status.isPrecaution() ? Blame.GATEWAY : KeyReader.blame(keys, exchange));
         return exchange.deny(quota == null ? LIMITED : quota.onDenied(status));
     }
 

@@ -211,6 +211,24 @@ class ClusterLimitsTest {
     }
 
     @Test
+    void aDenialWithoutAnOwnerIsAPrecaution(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ClusterLimits.start(cluster.system(0));
+            Address core = cluster.system(0).address();
+            Limiter edge = ClusterLimits.start(cluster.startEdge(() -> List.of(core)))
+                    .of(policy("fast", 100, 100, WhenOwnerLost.DENY));
+            Await.until(() -> "an admission", () -> take(edge, bytes("k")) == Admission.ADMITTED);
+            cluster.silence(0);
+            LimitStatus reply = new LimitStatus();
+            Await.until(
+                    () -> "a denial as a precaution",
+                    () -> take(edge, bytes("k")) == Admission.DENIED
+                            && edge.admit(bytes("k"), 0, 1, System.nanoTime(), reply) == Admission.DENIED
+                            && reply.isPrecaution());
+        }
+    }
+
+    @Test
     void aNodeAloneDecidesWithinBoundsBeforeItIsAMember(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ClusterLimits alone = ClusterLimits.start(cluster.system(0));

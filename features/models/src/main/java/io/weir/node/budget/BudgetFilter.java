@@ -16,6 +16,7 @@ import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
 import io.weir.node.support.Failures;
 import io.weir.node.support.LogThrottle;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -263,8 +264,9 @@ final class BudgetFilter implements Filter {
     }
 
     private Outcome reject(CoreContext exchange, long amount, long ceiling, ClusterState.Sum sum, Instant end) {
-        exchange.log().blame(KeyReader.blame(keys, exchange));
         long left = Math.max(0, ceiling + sum.added() - sum.settled());
+        // The reservations may be those of a lost node, and the client is asked to repeat its request.
+        exchange.log().blame(amount <= left ? Blame.GATEWAY : KeyReader.blame(keys, exchange));
         String detail = "The request can cost " + Money.text(amount) + currency + ", and " + Money.text(left) + currency
                 + " are unspent in the budget " + policy.name();
         if (amount <= left) {

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The usage of a response, as its provider bills it. Pure. {@code UsageShapesTest} has the formats with their sources.
@@ -100,6 +101,16 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
             }
         }
         return new Usage(steps, tiers, amount(usage.path("seconds")), others);
+    }
+
+    /** False if the operation generates text, and nothing says how much. Gemini leaves out counts that are zero. */
+    static boolean statesOutput(ModelApi api, JsonNode usage) {
+        return api.outputLimits.isEmpty()
+                || Stream.of("completion_tokens", "output_tokens", "total_tokens")
+                        .map(usage::path)
+                        .anyMatch(count -> count.isNumber()
+                                ? count.asDouble() >= 0
+                                : count.asText().matches("\\d+"));
     }
 
     /** With the words for its tiers that the price has. */

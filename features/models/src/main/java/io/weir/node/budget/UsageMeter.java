@@ -119,7 +119,7 @@ final class UsageMeter implements ResponseTranslation {
 
     private void settle(ModelResponse read) {
         Usage usage = Usage.read(request.api(), read.usage());
-        if (read.hasFinalUsage() && usage.sum(any -> true) > 0
+        if (read.hasFinalUsage() && usage.sum(any -> true) > 0 && Usage.statesOutput(request.api(), read.usage())
                 || usage.seconds().signum() > 0) {
             bill.settle(usage, read.model());
         } else if (read.failure() != null) {

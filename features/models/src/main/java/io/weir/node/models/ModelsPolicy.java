@@ -104,7 +104,7 @@ public record ModelsPolicy(
     @Override
     public Map<String, Set<String>> allowedByCaller() {
         Map<String, Set<String>> all = new HashMap<>();
-        plans.forEach((plan, list) -> all.put("plan " + plan, list.values().keySet()));
+        plans.forEach((plan, list) -> all.put(OF_PLAN + plan, list.values().keySet()));
         consumers.forEach((consumer, list) ->
                 all.put(OF_CONSUMER + consumer, list.values().keySet()));
         return all;

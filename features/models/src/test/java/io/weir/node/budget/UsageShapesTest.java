@@ -2,10 +2,12 @@ package io.weir.node.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelResponse;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,5 +169,19 @@ class UsageShapesTest {
                         .rate(TokenKind.INPUT, 0)
                         .longValue())
                 .isEqualTo(input);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "CHAT | {\"prompt_tokens\":5} | false",
+                "CHAT | {\"prompt_tokens\":5,\"completion_tokens\":null} | false",
+                "CHAT | {\"prompt_tokens\":5,\"completion_tokens\":-1} | false",
+                "CHAT | {\"prompt_tokens\":5,\"completion_tokens\":0} | true",
+                "EMBEDDINGS | {\"prompt_tokens\":5} | true"
+            })
+    void aMissingCountOfTheOutputIsNotZero(ModelApi api, String usage, boolean known) throws IOException {
+        assertThat(Usage.statesOutput(api, new ObjectMapper().readTree(usage))).isEqualTo(known);
     }
 }

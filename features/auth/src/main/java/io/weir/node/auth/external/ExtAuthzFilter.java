@@ -1,6 +1,7 @@
 package io.weir.node.auth.external;
 
 import io.weir.node.state.CoreContext;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.UpstreamRequest;
@@ -131,6 +132,7 @@ public final class ExtAuthzFilter implements Filter {
         if (decision.status() == DENIED.status() && decision.body().length == 0) {
             return exchange.deny(DENIED);
         }
+        exchange.log().blame(Blame.ofAuthServer(decision.status()));
         exchange.response().send(decision.status(), type, decision.body());
         return Outcome.RESPONDED;
     }

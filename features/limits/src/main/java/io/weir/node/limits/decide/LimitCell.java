@@ -126,6 +126,11 @@ public final class LimitCell {
         return WAIT;
     }
 
+    /** Whether this node decides alone, so that a denial may come below the limit. */
+    public boolean isOwnerMissing(long nowNanos) {
+        return isOwnerMissing(owner.heard, nowNanos);
+    }
+
     private boolean isOwnerMissing(@Nullable LastPing heard, long nowNanos) {
         return heard == null
                 ? nodeLeases.membership().isIsolated(nowNanos)
