@@ -4,7 +4,6 @@ import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
-import io.weir.config.model.StaticFiles;
 import io.weir.config.model.Upstream;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -123,7 +122,15 @@ final class BackendGains {
     /** What the route lends to whoever can reach it. */
     private static Set<Object> powers(RouteDescription route, Map<String, Upstream> all) {
         Set<Object> powers = new LinkedHashSet<>();
-        route.route().flatMap(Route::files).map(StaticFiles::root).ifPresent(powers::add);
+        route.route().flatMap(Route::files).ifPresent(files -> {
+            powers.add(files.root());
+            Stream.of(
+                            files.index(),
+                            files.suffixes(),
+                            files.fallbackFile().stream().toList())
+                    .flatMap(List::stream)
+                    .forEach(name -> powers.add(List.of("file", name)));
+        });
         route.allPolicies().forEach(policy -> powers.addAll(policy.powers()));
         route.branches().stream()
                 .flatMap(branch -> branch.requestEdits().stream())

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Compares the checks of credentials that no {@link Grant} shows, such as their age and their algorithms. Pure. */
 final class CredentialChecks {
@@ -18,7 +19,10 @@ final class CredentialChecks {
         return credentials(route).stream().anyMatch(now -> {
             List<Credential> alike =
                     before.stream().filter(old -> isAlike(now, old)).toList();
-            return !alike.isEmpty() && alike.stream().noneMatch(old -> isWithin(now, old));
+            return !alike.isEmpty()
+                    && alike.stream()
+                            .noneMatch(old -> isWithin(now, old)
+                                    && !(route.has(Policy.Authorize.class) && hasOtherClaims(now, old)));
         });
     }
 
@@ -62,6 +66,18 @@ final class CredentialChecks {
         // Without the name, a disabled or revoked consumer gets in.
         return !(credential instanceof Credential.ForwardAuth now && former instanceof Credential.ForwardAuth old)
                 || keeps(now.consumerField(), old.consumerField());
+    }
+
+    /** A rule may admit a user for a claim that arrives now, or for one that no longer does. */
+    private static boolean hasOtherClaims(Credential credential, Credential former) {
+        return credential instanceof Credential.Oidc now
+                && former instanceof Credential.Oidc old
+                && !sources(now).equals(sources(old));
+    }
+
+    private static List<?> sources(Credential.Oidc login) {
+        return List.of(
+                Set.copyOf(login.scopes()), Set.copyOf(login.claims()), Set.copyOf(login.groups()), login.parameters());
     }
 
     private static boolean isAtMost(Duration time, Duration most) {

@@ -617,6 +617,8 @@ class AccessTest {
                 "name: bob,>name: bob, disabled: true, jwt: [{issuer: 'https://id.test', subject: s}], | jwt: [{issuer: 'https://id.test', subject: s}],>",
                 "consumer.metadata.tier == \"gold\">consumer.name.startsWith(\"int\") | name: ann,>name: int-ann,",
                 "audience: api>audience: api, leeway: 1s | leeway: 1s>leeway: 5m",
+                "{jwt: {issuer: \"https://id.test\", audience: api,>{oidc: {issuer: \"https://id.test\", client-id: c, client-secret: 'env:S', scopes: [openid, profile], | [openid, profile]>[openid]",
+                "respond: {status: 404}>files: {root: /srv} | root: /srv>root: /srv, fallback: /private/index.html",
                 "9002>9001 | path: /reports>path: /reports, methods: [GET]",
                 "path: /orders/admin/**>path: /orders/admin/**, methods: [GET] | methods: [GET]>methods: [GET], strict-methods: true",
                 "budget: {key: route, balance: 5, prices: {m: {input: 1, output: 1}}}>MODELS | models: [small]>models: [small, big]",

@@ -22,6 +22,7 @@ final class BanScenario {
           - { name: scanners, ban: { after: 21, within: 1h, on: [404], for: 1h, allow: [192.0.2.1] } }
         routes:
           - { name: open, match: { path: /open }, respond: { body: ok } }
+          - { name: hidden, match: { path: /hidden/** }, respond: { status: 404 } }
         """;
 
     private final NodeCluster cluster;
@@ -37,7 +38,7 @@ final class BanScenario {
         Await.until(() -> "the ban on all nodes", () -> !statuses(SCANNER).contains(200));
         Await.until(() -> "the audit entry", () -> cluster.get(2, "/v1/audit")
                 .contains("banned " + SCANNER + " for 1h in scanners"));
-        assertThat(cluster.get(0, "/v1/bans")).contains(SCANNER, "21 responses within 1h, last 404 no-route");
+        assertThat(cluster.get(0, "/v1/bans")).contains(SCANNER, "21 responses within 1h, last 404 on hidden");
         assertThat(cluster.get(0, "/v1/status")).contains("The policy scanners has 1 ban.");
         assertThat(cluster.post(
                                 0,
@@ -92,7 +93,7 @@ final class BanScenario {
 
     private void scan(String address, int requests) {
         for (int i = 0; i < requests; i++) {
-            assertThat(status(i % 3, address, "/.env" + i)).isEqualTo(404);
+            assertThat(status(i % 3, address, "/hidden/.env" + i)).isEqualTo(404);
         }
     }
 

@@ -11,7 +11,9 @@ import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -160,6 +162,22 @@ class IsolationEndToEndTest {
                 "authenticate: { any-of: [{ forward-auth: { url: 'http://@APP@/', copy-request-headers: [Status] } }] }",
                 "policies: [b#, p#], to: app",
                 number -> asBob(number, "/a", "Status: 429")));
+        all.add(new Cause(
+                "the folder of the files is missing",
+                "",
+                "policies: [key, b#], files: { root: /no/such/folder }",
+                number -> asBob(number, "/a")));
+        all.add(new Cause(
+                "his client tries the hash of a query first",
+                "graphql: {}",
+                "policies: [key, b#, p#], to: app",
+                number -> asBob(
+                        number,
+                        "/a?extensions="
+                                + URLEncoder.encode(
+                                        "{\"persistedQuery\":{\"version\":1,\"sha256Hash\":\"" + Hashes.sha256("{a}")
+                                                + "\"}}",
+                                        StandardCharsets.UTF_8))));
         return all;
     }
 

@@ -10,6 +10,7 @@ import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.WireClient;
+import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -381,6 +382,15 @@ class RightCallerEndToEndTest {
                 .contains("is that of 1 stored consumer"));
     }
 
+    private static WireMessage portal(String method, String call, String login, String json) {
+        try (WireClient client = gateway.client()) {
+            return client.send(method + " /portal/api/" + call + " HTTP/1.1\r\nHost: a\r\n" + login
+                            + "\r\nContent-Type: application/json\r\nContent-Length: " + json.length() + "\r\n\r\n"
+                            + json.replace('\'', '"'))
+                    .answer();
+        }
+    }
+
     @Test
     void aChangeNamesThePayingCompaniesWhoseOwnersItLocksOut() {
         String document = gateway.document(
@@ -392,12 +402,16 @@ class RightCallerEndToEndTest {
             plans: [{ name: silver, routes: [sold], price: { fixed: 10 } }]
             """);
         cluster.configure(document);
-        String plan = "{\"plan\":\"silver\"}";
-        try (WireClient client = gateway.client()) {
-            client.send("PUT /portal/api/plan HTTP/1.1\r\nHost: a\r\n" + gateway.bearer("owner", "org", "initech")
-                    + "\r\nContent-Type: application/json\r\nContent-Length: " + plan.length() + "\r\n\r\n" + plan);
-            assertThat(client.answer().status()).isEqualTo(200);
-        }
+        String owner = gateway.bearer("owner", "org", "initech");
+        assertThat(portal("PUT", "plan", owner, "{'plan':'silver'}").status()).isEqualTo(200);
+        String token = json(portal("POST", "team/invitations", owner, "{'role':'owner'}")
+                        .body())
+                .path("token")
+                .asText();
+        assertThat(portal("POST", "invitation/accept", gateway.bearer("owner"), "{'token':'" + token + "'}")
+                        .body())
+                .as("an owner who has left the company")
+                .contains("yourself");
         assertThat(cluster.send(0, "PUT", "/v1/config", document.replace(", company-claim: org", ""))
                         .body())
                 .contains("without the company-claim org, the owners of these accounts can no longer reach them");

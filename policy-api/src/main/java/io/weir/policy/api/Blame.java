@@ -25,6 +25,7 @@ public enum Blame {
             case "providers-paused" -> SHARED;
             case "fault-injected",
                     "file-unreadable",
+                    "graphql-not-persisted",
                     "idempotency-key-in-use",
                     "idempotency-response-not-stored",
                     "misdirected-request",

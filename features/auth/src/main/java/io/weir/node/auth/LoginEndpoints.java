@@ -199,6 +199,10 @@ final class LoginEndpoints {
                     : redirect(exchange, 302, base(exchange) + session.pageOfLogin(state));
         }
         exchange.response().addHeader("Set-Cookie", logins.cookie(state) + "=" + attributes(exchange, loginPath(), 0));
+        String error = parameter(head, "error");
+        if ("server_error".equals(error) || "temporarily_unavailable".equals(error)) { // RFC 6749 §4.1.2.1
+            return deny(exchange, UNAVAILABLE);
+        }
         LoginFlow.CallbackParameters brought =
                 new LoginFlow.CallbackParameters(state, parameter(head, "code"), parameter(head, "iss"));
         boolean waits = !logins.isReady()

@@ -248,6 +248,20 @@ class LoginChoicesOnTheWireTest {
     }
 
     @Test
+    void aFailureOfTheIssuerIsNotTheVisitors() {
+        try (TestGateway gateway = gateway("any-of: [OIDC]", "")) {
+            String toIssuer = browser.step(url(gateway, "/shop"))
+                    .headers()
+                    .firstValue("Location")
+                    .orElseThrow();
+            String state = toIssuer.replaceFirst(".*[?&]state=([^&]*).*", "$1");
+            assertThat(browser.step(url(gateway, "/.weir/oidc/callback?error=server_error&state=" + state))
+                            .statusCode())
+                    .isEqualTo(503);
+        }
+    }
+
+    @Test
     void whoGoesBackToTheCallbackIsStillLoggedIn() {
         try (TestGateway gateway = gateway("any-of: [OIDC]", "")) {
             browser.visit(url(gateway, "/shop"));

@@ -7,6 +7,7 @@ import io.weir.node.compression.AcceptEncoding;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.files.decide.FileHead;
 import io.weir.node.support.Daemons;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -114,6 +115,9 @@ public final class FilesFilter implements Filter {
         }
         if (found == Found.NoFile.FOLDER) {
             return redirectToFolder(exchange);
+        }
+        if (found == Found.NoFile.NO_ROOT) {
+            exchange.log().blame(Blame.GATEWAY);
         }
         return missing == null ? Outcome.CONTINUE : exchange.deny(missing);
     }

@@ -15,6 +15,8 @@ sealed interface Found {
     record Failed(Problem problem) implements Found {}
 
     enum NoFile implements Found {
+        /** The whole folder is missing, for example a volume that is not mounted. */
+        NO_ROOT,
         MISSING,
         /** It has an index or is forbidden, but the path lacks the final slash. */
         FOLDER

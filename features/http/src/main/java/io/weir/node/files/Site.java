@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -75,6 +76,9 @@ final class Site {
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} below {} cannot be read: {}", key.path(), root, e.toString());
             found = new Found.Failed(FAILED);
+        }
+        if (found == Found.NoFile.MISSING && !Files.isDirectory(root)) {
+            found = Found.NoFile.NO_ROOT;
         }
         FileCache.put(key, found, nowNanos);
         return found;

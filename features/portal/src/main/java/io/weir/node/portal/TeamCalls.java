@@ -198,6 +198,10 @@ final class TeamCalls {
         accounts.find(call, rows)
                 .filter(seat -> seat.exists() && !seat.isUnlisted())
                 .ifPresent(seat -> requireFree(seat, name));
+        // An owner who has lost the company's claim is still listed.
+        if (invitation.by().equals(call.login().id())) {
+            throw Refusal.forbidden("You have made this invitation yourself. Ask another owner for one.");
+        }
         Team.Member me = Team.Member.of(call.login(), invitation.owner(), false);
         return accounts.enabled(new Seat(
                 Seat.stored(name, rows).orElseThrow(TeamCalls::ended),
