@@ -33,7 +33,9 @@ record BackendPaths(RouteDescription route, String pattern) {
         String path = RoutePaths.pattern(match);
         return route.version()
                 .map(version -> version.backend().rewrite())
-                .orElseGet(() -> route.route().flatMap(Route::rewrite))
+                .orElseGet(() -> route.branches().stream()
+                        .flatMap(branch -> branch.route().flatMap(Route::rewrite).stream())
+                        .findFirst())
                 .filter(rewrite -> path.startsWith(rewrite.barePrefix() + "/"))
                 .map(rewrite -> rewrite.bareReplacement()
                         + path.substring(rewrite.barePrefix().length()))

@@ -398,6 +398,14 @@ class AccessTest {
     }
 
     @Test
+    void theRewriteOfOneBranchGetsAWarning() {
+        String split =
+                "  - {name: pub, match: {path: /pub/**}, to: [{upstream: web}, {upstream: app, path-rewrite: {strip-prefix: /pub}}]}\n";
+        assertThat(Warnings.of(read(edited("  - {name: site", split + "  - {name: site"))))
+                .anyMatch(line -> line.startsWith("route \"pub\": its backend gets /pub/ as /"));
+    }
+
+    @Test
     void aRewrittenPathThatReachesAGuardedOneGetsAWarning() {
         String adapted = BASE.replace(
                         "  - {name: site",
