@@ -132,7 +132,10 @@ final class ConsumerGains {
             }
             Stream.concat(
                             consumer.apiKeys().stream().map(key -> holders.get(key.sha256())),
-                            consumer.signatureKeys().stream().map(key -> signers.get(key.material())))
+                            consumer.signatureKeys().stream()
+                                    .filter(key -> former == null
+                                            || !former.signatureKeys().contains(key))
+                                    .map(key -> signers.get(key.material())))
                     .filter(Objects::nonNull)
                     .filter(holder -> former != null && !holder.name().equals(consumer.name()))
                     .forEach(holder -> note(consumer.name(), caller, Caller.of(holder, now)));

@@ -5,12 +5,13 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTls.Client;
 import io.weir.config.model.RouteDescription;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,52 +86,80 @@ final class ListenerGains {
 
     /** Each host and wildcard of a site stands for its requests, and the empty host for all others. */
     private static void compareSites(AccessGains gains, Listener listener, Listener former) {
-        Set<String> hosts = new TreeSet<>(Set.of(""));
-        Stream.concat(listener.sites().stream(), former.sites().stream()).forEach(site -> hosts.addAll(site.hosts()));
+        Map<String, Listener.Site> sites = byHost(listener);
+        Map<String, Listener.Site> earlierSites = byHost(former);
+        Set<String> hosts = new HashSet<>(Set.of(""));
+        hosts.addAll(sites.keySet());
+        hosts.addAll(earlierSites.keySet());
+        Set<String> opened = new HashSet<>();
+        Set<String> trusting = new HashSet<>();
+        Map<String, Set<String>> joined = new TreeMap<>();
         for (String host : hosts) {
-            Optional<Listener.Site> site = siteOf(listener, host);
-            Optional<Listener.Site> earlier = siteOf(former, host);
+            Optional<Listener.Site> site = Optional.ofNullable(sites.get(closest(sites.keySet(), host)));
+            Optional<Listener.Site> earlier =
+                    Optional.ofNullable(earlierSites.get(closest(earlierSites.keySet(), host)));
             Optional<Client> now = clientOf(listener, site);
             Optional<Client> before = clientOf(former, earlier);
             boolean trustsOthers = now.isPresent()
                     && !now.map(ListenerGains::authorities).equals(before.map(ListenerGains::authorities));
-            Predicate<RouteDescription> ofHost = route -> mayServe(route, host, hosts);
             if (isRequired(before) && (!isRequired(now) || trustsOthers)) {
-                add(gains, listener, "the listener admits other client certificates, or none", ofHost, any -> true);
+                opened.add(host);
             } else if (trustsOthers) {
-                add(gains, listener, "the listener trusts other authorities", ofHost, ListenerGains::readsCertificate);
+                trusting.add(host);
             }
             site.map(Listener.Site::name)
                     .filter(name -> !earlier.map(Listener.Site::name).equals(Optional.of(name)))
-                    .ifPresent(name -> add(
-                            gains,
-                            listener,
-                            "the site " + name + " has other hosts",
-                            ofHost.and(route -> route.match().extras().sites().contains(name)),
-                            any -> true));
+                    .ifPresent(name ->
+                            joined.computeIfAbsent(name, any -> new HashSet<>()).add(host));
+        }
+        add(
+                gains,
+                listener,
+                "the listener admits other client certificates, or none",
+                route -> mayServe(route, opened, hosts),
+                any -> true);
+        add(
+                gains,
+                listener,
+                "the listener trusts other authorities",
+                route -> mayServe(route, trusting, hosts),
+                ListenerGains::readsCertificate);
+        if (!joined.isEmpty()) {
+            add(
+                    gains,
+                    listener,
+                    "a site has other hosts",
+                    route -> route.match().extras().sites().stream()
+                            .anyMatch(name -> mayServe(route, joined.getOrDefault(name, Set.of()), hosts)),
+                    any -> true);
         }
     }
 
-    private static Optional<Listener.Site> siteOf(Listener listener, String host) {
-        Optional<String> best = closest(listener.sites().stream().flatMap(site -> site.hosts().stream()), host);
-        return listener.sites().stream()
-                .filter(site ->
-                        best.map(site.hosts()::contains).orElse(site.hosts().isEmpty()))
-                .findFirst();
+    private static Map<String, Listener.Site> byHost(Listener listener) {
+        Map<String, Listener.Site> all = new HashMap<>();
+        listener.sites().forEach(site -> (site.hosts().isEmpty() ? List.of("") : site.hosts())
+                .forEach(host -> all.put(host, site)));
+        return all;
     }
 
-    /** The host itself, or else the longest wildcard that has it. */
-    private static Optional<String> closest(Stream<String> patterns, String host) {
-        return patterns.filter(one -> one.equals(host) || one.startsWith("*") && host.endsWith(one.substring(1)))
-                .max(Comparator.comparingInt(one -> one.equals(host) ? Integer.MAX_VALUE : one.length()));
+    /** The host itself, or else the longest wildcard that has it, or else the empty host. */
+    private static String closest(Set<String> patterns, String host) {
+        String candidate = host;
+        for (int dot = host.indexOf('.'); dot >= 0 && !patterns.contains(candidate); dot = host.indexOf('.', dot + 1)) {
+            candidate = "*" + host.substring(dot);
+        }
+        return patterns.contains(candidate) ? candidate : "";
     }
 
-    private static boolean mayServe(RouteDescription route, String host, Set<String> all) {
+    /** @param changed some of {@code all} */
+    private static boolean mayServe(RouteDescription route, Set<String> changed, Set<String> all) {
         List<String> own = route.match().possibleHosts();
-        return own.isEmpty()
-                || closest(own.stream(), host).isPresent()
-                || own.stream()
-                        .anyMatch(one -> closest(all.stream(), one).orElse("").equals(host));
+        return !changed.isEmpty()
+                && (own.isEmpty()
+                        || own.stream()
+                                .anyMatch(one -> changed.contains(closest(all, one))
+                                        || one.startsWith("*")
+                                                && changed.stream().anyMatch(host -> host.endsWith(one.substring(1)))));
     }
 
     private static boolean readsCertificate(Grant grant) {
