@@ -3,7 +3,6 @@ package io.weir.node.files;
 import io.weir.policy.api.StreamingResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +12,7 @@ final class FileBody implements StreamingResponse.Body {
     private static final Logger LOG = LoggerFactory.getLogger(FileBody.class);
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    private final SeekableByteChannel channel;
+    private final OpenFile file;
     private final long start;
     private final long length;
     private final Executor disk;
@@ -27,8 +26,8 @@ final class FileBody implements StreamingResponse.Body {
     private boolean aborted;
     private Runnable waiting = () -> {};
 
-    FileBody(SeekableByteChannel channel, long start, long length, Executor disk) {
-        this.channel = channel;
+    FileBody(OpenFile file, long start, long length, Executor disk) {
+        this.file = file;
         this.start = start;
         this.length = length;
         this.disk = disk;
@@ -75,17 +74,16 @@ final class FileBody implements StreamingResponse.Body {
         });
     }
 
-    /** Empty if the file has become shorter, or cannot be read. */
+    /** Empty if the file has been overwritten, or cannot be read. */
     private ByteBuffer read(long position, int count) {
-        ByteBuffer bytes = ByteBuffer.allocate(count);
         try {
-            channel.position(start + position).read(bytes);
+            return file.read(start + position, count);
         } catch (IOException e) {
-            if (channel.isOpen()) {
+            if (file.isOpen()) {
                 LOG.warn("a file cannot be read to its end: {}", e.toString());
             }
+            return NOTHING;
         }
-        return bytes.flip();
     }
 
     @Override
@@ -104,7 +102,7 @@ final class FileBody implements StreamingResponse.Body {
     public void leave() {
         disk.execute(() -> {
             try {
-                channel.close();
+                file.close();
             } catch (IOException e) {
                 LOG.warn("a file cannot be closed: {}", e.toString());
             }

@@ -97,7 +97,7 @@ public final class FilesFilter implements Filter {
             return;
         }
         FileHead.Response response = file.head().respond(exchange.head(), isGet(exchange));
-        FileBody body = new FileBody(file.channel(), response.start(), isGet(exchange) ? response.length() : 0, DISK);
+        FileBody body = new FileBody(file.content(), response.start(), isGet(exchange) ? response.length() : 0, DISK);
         exchange.response().serve(new StreamingResponse(response.head(), body));
         exchange.resume(Outcome.RESPONDED);
         body.closeIfUnused();

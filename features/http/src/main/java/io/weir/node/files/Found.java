@@ -2,7 +2,6 @@ package io.weir.node.files;
 
 import io.weir.node.files.decide.FileHead;
 import io.weir.protocol.http.Problem;
-import java.nio.channels.SeekableByteChannel;
 
 /** What a path leads to. */
 sealed interface Found {
@@ -10,7 +9,7 @@ sealed interface Found {
     record InMemory(FileHead head, FileCache.Content content, String version, String digest) implements Found {}
 
     /** For one request, which must close it. */
-    record Open(FileHead head, SeekableByteChannel channel) implements Found {}
+    record Open(FileHead head, OpenFile content) implements Found {}
 
     record Failed(Problem problem) implements Found {}
 

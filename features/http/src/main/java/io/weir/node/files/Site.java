@@ -10,7 +10,6 @@ import io.weir.protocol.http.Problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -33,6 +32,9 @@ final class Site {
     private static final int MAX_COMPRESSED = 4 * 1024 * 1024;
     private static final Map<ContentCoding, String> SIBLINGS =
             Map.of(ContentCoding.BROTLI, ".br", ContentCoding.ZSTD, ".zst", ContentCoding.GZIP, ".gz");
+    /** A sibling that is older by more than this belongs to an earlier version. A copy writes files in any order. */
+    private static final long SIBLING_SLACK_MILLIS = 10_000;
+
     private static final Problem UNREADABLE = Problem.of(403, "file-unreadable", "The file cannot be read");
     private static final Problem NO_INDEX =
             Problem.of(403, "no-file", "No such file").withDetail("The folder has no index.");
@@ -63,7 +65,7 @@ final class Site {
                 .toList();
     }
 
-    /** The caller must release the content or close the channel of the result. */
+    /** The caller must release the content or close the file of the result. */
     Found find(FileCache.Key key) {
         long nowNanos = System.nanoTime();
         Found found;
@@ -146,7 +148,7 @@ final class Site {
         String type = FileTypes.of(choice.name.get(choice.name.size() - 1), settings.types());
         for (ContentCoding coding : settings.precompressed() ? key.codings() : List.<ContentCoding>of()) {
             RootFolder.Entry sibling = folder.file(with(choice.name, SIBLINGS.getOrDefault(coding, "")));
-            if (sibling != null) {
+            if (sibling != null && sibling.modifiedMillis() >= choice.file.modifiedMillis() - SIBLING_SLACK_MILLIS) {
                 FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl);
                 return read(folder, sibling, coded, key);
             }
@@ -177,8 +179,8 @@ final class Site {
             return small;
         }
         String digest = FileDigests.of(folder, file);
-        SeekableByteChannel channel = folder.open(file);
-        return new Found.Open(head(description, channel.size(), digest, file), channel);
+        OpenFile open = new OpenFile(folder, file);
+        return new Found.Open(head(description, open.size(), digest, file), open);
     }
 
     /** Reuses the content of an unchanged file. Null if there is no memory for it. */

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
@@ -288,6 +289,41 @@ final class StaticFilesTest {
             write("shrinks.bin", "");
             assertThat(client.toTheEnd().length()).isLessThan(32 << 20);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"overwritten, false", "longer, false", "appended, true", "renamed, true", "removed, true"})
+    void anOpenFileNeverGivesTheBytesOfAnotherVersion(String change, boolean readable) throws IOException {
+        write(change, "old");
+        Path path = root.resolve(change);
+        RootFolder site = new RootFolder(root);
+        try (OpenFile open = new OpenFile(site, Objects.requireNonNull(site.file(List.of(change))))) {
+            switch (change) {
+                case "overwritten" -> Files.writeString(path, "new");
+                case "longer" -> Files.writeString(path, "newer");
+                case "appended" -> Files.writeString(path, "er", StandardOpenOption.APPEND);
+                case "renamed" ->
+                    Files.move(Files.writeString(root.resolve("upload"), "new"), path, StandardCopyOption.ATOMIC_MOVE);
+                default -> Files.delete(path);
+            }
+            if (readable) {
+                assertThat(StandardCharsets.UTF_8.decode(open.read(0, 3)).toString())
+                        .isEqualTo("old");
+            } else {
+                assertThatIOException().isThrownBy(() -> open.read(0, 3));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, sibling", "60, edited"})
+    void theSiblingOfAnEarlierVersionIsIgnored(int secondsOlder, String body) throws IOException {
+        String name = "edited-" + secondsOlder + ".css";
+        write(name, "edited");
+        write(name + ".gz", "sibling");
+        Instant modified = Files.getLastModifiedTime(root.resolve(name)).toInstant();
+        Files.setLastModifiedTime(root.resolve(name + ".gz"), FileTime.from(modified.minusSeconds(secondsOlder)));
+        assertThat(get("/coded/" + name, "Accept-Encoding: gzip").body()).isEqualTo(body);
     }
 
     @Test
