@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The {@code compress} policy: encodes responses in the client's preferred coding (RFC 9110 §12.5.3). */
 public final class CompressFilter implements Filter {
     static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
+    private static final HeaderName IF_NONE_MATCH = HeaderName.of("if-none-match");
     private static final HeaderName IF_MATCH = HeaderName.of("if-match");
 
     /** Active compressors per loop. Each takes up to 1.5 MiB, and event streams can last for hours. */
@@ -181,7 +182,7 @@ public final class CompressFilter implements Filter {
                 // The response it validates may have been compressed, with a weak tag.
                 to.passThrough(
                         status,
-                        (coding.isPresent() ? lines.weakTag() : lines)
+                        (coding.isPresent() && !confirmsStrongTag(lines) ? lines.weakTag() : lines)
                                 .vary(ACCEPT_ENCODING)
                                 .bytes());
             } else if (status == 204
@@ -194,6 +195,12 @@ public final class CompressFilter implements Filter {
             } else {
                 begin(status, length, coding.get(), lines, to);
             }
+        }
+
+        /** A copy with the strong tag was not compressed, and needs that tag for {@code If-Range}. */
+        private boolean confirmsStrongTag(ResponseHeaderLines lines) {
+            String tag = lines.value("etag");
+            return tag != null && tag.equals(exchange.request().header(IF_NONE_MATCH));
         }
 
         /** Some responses must not be transformed (RFC 9110 §7.7, RFC 9111 §5.2.2.6). */

@@ -182,6 +182,16 @@ final class CompressionTest {
     }
 
     @Test
+    void a304KeepsTheStrongTagOfAnUncompressedCopy() {
+        response.set("HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\n\r\n");
+        try (WireClient client = gateway.client()) {
+            assertThat(client.get("/", "Accept-Encoding: br\r\nIf-None-Match: \"a\"\r\n")
+                            .field("ETag"))
+                    .contains("\"a\"");
+        }
+    }
+
+    @Test
     void aPartOfAResponseIsLeftAlone() {
         response.set("HTTP/1.1 206 Partial Content\r\nContent-Type: text/plain\r\nContent-Range: bytes 0-1999/9000\r\n"
                 + "Content-Length: 2000\r\nETag: \"a\"\r\n\r\n" + "x".repeat(2000));
