@@ -189,7 +189,9 @@ public final class CacheFilter implements Filter {
             return head(exchange, asked, stored, why);
         }
         boolean asksAbout = stored != null && stored.head().hasValidator();
-        boolean waitable = !asked.control().noStore() && !store.isPassing(asked.coalescingKey());
+        boolean waitable = !asked.control().noStore()
+                && !store.isPassing(asked.coalescingKey())
+                && (stored == null || !stored.isAlwaysRevalidated());
         if (asked.ranged() && !asksAbout) {
             boolean fills = waitable
                     && waits == 0

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves a stored response in full, without a body, as a range or as a 304. */
 final class CacheResponder {
-    /** RFC 9110 §15.4.5. */
+    /** RFC 9110 §15.4.5. A cookie is never stored: it comes from the revalidation for this client. */
     private static final Set<String> KEPT_IN_304 = Set.of(
             "cache-control",
             "content-location",
@@ -27,6 +27,7 @@ final class CacheResponder {
             "etag",
             "expires",
             "vary",
+            "set-cookie",
             "cdn-cache-control",
             "last-modified");
 

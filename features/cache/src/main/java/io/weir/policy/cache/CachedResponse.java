@@ -114,6 +114,20 @@ final class CachedResponse implements CacheValue {
         return body;
     }
 
+    /** A view for the one client whose request got this 304. It must not be stored. */
+    CachedResponse withPersonalHeadersOf(StoredHead confirmation) {
+        StoredHead own = head.withPersonalHeadersOf(confirmation);
+        return own.lines().size() == head.lines().size()
+                ? this
+                : new CachedResponse(route, place, own, body, lifetime, initialAge, arrivedNanos, checked);
+    }
+
+    /** Whether each use needs its own request to the backend, so that waiting for another request gains nothing. */
+    boolean isAlwaysRevalidated() {
+        CacheControl control = control();
+        return control.noCache() || lifetime == 0 && (control.forbidsStale() || control.staleWhileRevalidate() <= 0);
+    }
+
     CacheControl control() {
         return head.control();
     }

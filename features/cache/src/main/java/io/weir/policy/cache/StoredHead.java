@@ -120,28 +120,53 @@ record StoredHead(
         return has(lines, name);
     }
 
-    /** Applies the headers of a 304 (§4.3.4). A missing date means now. */
+    /**
+     * Whether a 304 is about this response (§4.3.4). nginx weakens the tag of a response that it compresses, but not
+     * that of its 304. The same modification date then identifies the response, if it is strong (RFC 9110 §8.8.2.2).
+     */
+    boolean isConfirmedBy(StoredHead confirmation) {
+        long modified = times.lastModified();
+        return ConditionalRequests.isConfirmed(confirmation.validators(), validators())
+                || etag.equals("W/" + confirmation.etag)
+                        && modified != HttpDate.NONE
+                        && modified == confirmation.times.lastModified()
+                        && modified < date();
+    }
+
+    /**
+     * Applies the headers of a 304 (§4.3.4). A missing date means now. {@code Vary} only grows, because the stored body
+     * still depends on the headers that selected it, and a 304 often names only some of them.
+     */
     StoredHead merged(StoredHead confirmation) {
         List<Line> merged = new ArrayList<>();
         for (Line line : lines) {
-            if (!line.is("date") && isStaying(line, confirmation)) {
+            if (!line.is("date") && (line.is("vary") || !isTaken(line) || !confirmation.has(line.name))) {
                 merged.add(line);
             }
         }
         for (Line line : confirmation.lines) {
-            if (isTaken(line)) {
+            if (line.is("vary") ? !vary().containsAll(confirmation.vary()) : isTaken(line)) {
                 merged.add(line);
             }
         }
         return of(status, reason, merged, confirmation.nowSeconds);
     }
 
-    private static boolean isStaying(Line line, StoredHead confirmation) {
-        return !isTaken(line) || !confirmation.has(line.name);
+    /** A stored tag stays as weak or strong as it came with the body. */
+    private boolean isTaken(Line line) {
+        return line.is("etag") ? etag.isEmpty() : !NOT_MERGED.contains(line.name.toLowerCase(Locale.ROOT));
     }
 
-    private static boolean isTaken(Line line) {
-        return !NOT_MERGED.contains(line.name.toLowerCase(Locale.ROOT));
+    /** Adds the cookies of a 304, and its headers that directives exclude from storage. */
+    StoredHead withPersonalHeadersOf(StoredHead confirmation) {
+        List<Line> all = new ArrayList<>(lines);
+        for (Line line : confirmation.lines) {
+            String name = line.name.toLowerCase(Locale.ROOT);
+            if ((name.equals("set-cookie") || isTakenOut(name) && !NEVER.contains(name)) && !has(name)) {
+                all.add(line);
+            }
+        }
+        return new StoredHead(status, reason, all, nowSeconds, control, targeted, times, etag);
     }
 
     /** Lower-case, sorted and distinct. Contains {@code *} also if Vary is malformed, too long or excluded from storage. */

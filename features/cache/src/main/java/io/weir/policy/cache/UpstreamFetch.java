@@ -13,7 +13,6 @@ import io.weir.policy.cache.decide.Storability;
 import io.weir.policy.cache.decide.Storability.Verdict;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.value.ConditionalRequests;
 import io.weir.protocol.http.value.MediaType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -148,9 +147,9 @@ final class UpstreamFetch implements ResponseObserver {
         }
     }
 
-    /** A 304 to the client's own condition or a server error does not invalidate the entry. */
+    /** A 304 to the client's own condition, a server error or an error such as 429 does not invalidate the entry. */
     private void onUncacheable(@Nullable CachedResponse known, int status, Verdict verdict) {
-        boolean telling = status < 500 && status != 304;
+        boolean telling = known == null ? status < 500 && status != 304 : Storability.supersedes(status);
         if (known != null && telling) {
             store.drop(known); // superseded by the new response
         }
@@ -192,8 +191,7 @@ final class UpstreamFetch implements ResponseObserver {
 
     /** Handles a 304. Freshens the entry unless the 304 identifies another representation (§4.3.4). */
     private void onNotModified(CachedResponse known, StoredHead confirmation, FilterContext context) {
-        boolean other = !ConditionalRequests.isConfirmed(
-                confirmation.validators(), known.head().validators());
+        boolean other = !known.head().isConfirmedBy(confirmation);
         CachedResponse given = other ? known : renew(known, confirmation, context);
         if (other) {
             store.drop(known);
@@ -202,7 +200,7 @@ final class UpstreamFetch implements ResponseObserver {
         long ttl = CacheResponder.age(context, given);
         CacheStatus.revalidated(context, forwarded, ttl, other ? "other-answer" : "");
         context.log().cache("revalidated");
-        CacheResponder.send(context, asked, given);
+        CacheResponder.send(context, asked, given.withPersonalHeadersOf(confirmation));
         complete();
     }
 

@@ -8,7 +8,10 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What of a head is stored, what a confirmation changes about it, and what clients get of it (RFC 9111 §3.1, §3.2, §4.3.4, §5.1). */
 @ExtendWith(NoLeaks.class)
@@ -89,6 +93,7 @@ final class CacheFieldsTest {
             Content-Location        | /a           | /b           | /b           | §3.2 names that begin with Content are no exception
             Content-Type            | text/plain   | text/html    | text/html    | §3.2 names that begin with Content are no exception
             Content-Encoding        | gzip         | br           | gzip         | §3.2 how the stored bytes are coded stays
+            Vary                    | X-A, X-B     | X-B          | X-A, X-B     | §3.2 the headers that selected the body stay
             Content-Length          | 6            | 10           | 6            | §3.2 Content-Length stays
             Proxy-Authenticate      |              | a            |              | §3.2 what is not stored is not taken either
             """)
@@ -120,6 +125,7 @@ final class CacheFieldsTest {
             ETag: W/"a" | ETag: "a"   | dropped | §4.3.4 a strong tag where a weak one is stored
             ETag: W/"a" | ETag: W/"a" | renewed | §4.3.4 a weak tag that corresponds
             ETag: "a"   | ETag: W/"a" | renewed | §4.3.4 a weak tag that corresponds
+            ETag: W/"a" ;; Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT | ETag: "a" ;; Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT | renewed | §4.3.4 the date that is stored
             ETag: "a"   | ETag: W/"b" | dropped | §4.3.4 another weak tag
             ETag: "a"   | X-None: 1   | renewed | §4.3.4 nothing: it is about what was asked about
             Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT | Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT | renewed | §4.3.4 the date that is stored
@@ -136,9 +142,69 @@ final class CacheFieldsTest {
         WireMessage confirmed = script.ask("");
         script.ask("");
 
+        if (stored.startsWith("ETag")) {
+            assertThat("ETag: " + confirmed.field("ETag").orElseThrow())
+                    .as(rule)
+                    .isEqualTo(stored.split(" ;; ", -1)[0]);
+        }
         assertThat(confirmed.status()).as(rule).isEqualTo(200);
         assertThat(confirmed.body()).as(rule).isEqualTo("body-1");
         assertThat(script.asked()).as(rule).hasSize(expected.equals("renewed") ? 2 : 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", no-cache=set-cookie"})
+    void theCookieOfAConfirmationReachesOnlyItsClient(String directive) {
+        for (String request : List.of("", "If-None-Match: \"a\"")) {
+            CacheScripts.Script script = scripts.script(
+                    "ETag: \"a\"",
+                    "304 Set-Cookie: a=1 ;; Set-Cookie: b=2 ;; Cache-Control: max-age=60" + directive,
+                    "X-None: 1");
+            script.ask("");
+
+            assertThat(script.ask(request).values("Set-Cookie")).containsExactly("a=1", "b=2");
+            assertThat(script.ask(request).values("Set-Cookie")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, 200", "400, 200", "401, 503", "404, 503"})
+    void anErrorAboutOneRequestKeepsTheStoredResponse(int error, int afterwards) {
+        CacheScripts.Script script = scripts.script("Cache-Control: max-age=0, stale-if-error=6000", "" + error, "503");
+        script.ask("");
+
+        assertThat(script.ask("").status()).isEqualTo(error);
+        assertThat(script.ask("").status()).isEqualTo(afterwards);
+    }
+
+    @Test
+    void requestsThatEachNeedAConfirmationDoNotWaitForEachOther() {
+        CompletableFuture<Void> together = new CompletableFuture<>();
+        AtomicInteger confirming = new AtomicInteger();
+        try (TestBackend backend = TestBackend.answering(request -> {
+                    if (request.field("If-None-Match").isEmpty()) {
+                        return "HTTP/1.1 200 OK\r\nETag: \"a\"\r\nContent-Length: 2\r\n\r\nok";
+                    }
+                    confirming.incrementAndGet();
+                    together.join();
+                    return "HTTP/1.1 304 Not Modified\r\n\r\n";
+                });
+                TestGateway gateway = gateway(backend);
+                WireClient first = gateway.client();
+                WireClient second = gateway.client()) {
+            String request = "GET /a HTTP/1.1\r\nHost: a\r\n\r\n";
+            first.send(request).answer();
+            first.send(request);
+            second.send(request);
+            try {
+                Await.until(() -> "both requests at the backend", () -> confirming.get() == 2);
+            } finally {
+                together.complete(null);
+            }
+
+            assertThat(first.answer().body()).isEqualTo("ok");
+            assertThat(second.answer().body()).isEqualTo("ok");
+        }
     }
 
     /** RFC 9110 §6.6.1: what arrives without a date is of when it arrived, or it would be as old as what it confirms. */
@@ -230,15 +296,7 @@ final class CacheFieldsTest {
         try (TestBackend backend = TestBackend.answering(
                         request -> "HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\nCache-Control: max-age=600\r\n\r\n"
                                 + "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 2\r\n\r\nok");
-                TestGateway gateway = TestGateway.start(
-                        """
-                        weir: 1
-                        listeners: [ { name: public, address: 127.0.0.1:0 } ]
-                        upstreams: [ { name: origin, endpoints: [ "%s" ] } ]
-                        policies: [ { name: cache, cache: {} } ]
-                        routes: [ { name: all, match: { path: /** }, policies: [ cache ], to: origin } ]
-                        """
-                                .formatted(backend.address()));
+                TestGateway gateway = gateway(backend);
                 WireClient client = gateway.client()) {
             assertThat(client.get("/a").status()).isEqualTo(103);
             assertThat(client.answer().status()).isEqualTo(200);
@@ -248,5 +306,17 @@ final class CacheFieldsTest {
             assertThat(hit.field("Link")).isEmpty();
             assertThat(backend.requests()).hasSize(1);
         }
+    }
+
+    private static TestGateway gateway(TestBackend backend) {
+        return TestGateway.start(
+                """
+                weir: 1
+                listeners: [ { name: public, address: 127.0.0.1:0 } ]
+                upstreams: [ { name: origin, endpoints: [ "%s" ] } ]
+                policies: [ { name: cache, cache: {} } ]
+                routes: [ { name: all, match: { path: /** }, policies: [ cache ], to: origin } ]
+                """
+                        .formatted(backend.address()));
     }
 }

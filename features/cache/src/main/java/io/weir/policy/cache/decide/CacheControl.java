@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,11 @@ public record CacheControl(
     /** Whether serving stale is forbidden, even if the client accepts it (§4.2.4). */
     public boolean forbidsStale() {
         return noCache || mustRevalidate || proxyRevalidate || sMaxAge >= 0;
+    }
+
+    /** Whether a stale response may be served while it is revalidated, or after an error (RFC 5861). */
+    public boolean allowsStale() {
+        return !forbidsStale() && (staleWhileRevalidate > 0 || staleIfError > 0);
     }
 
     /**
@@ -179,8 +186,11 @@ public record CacheControl(
         }
     }
 
-    /** Parses a directive list (RFC 9111 §5.2) with token or quoted values, skipping malformed parts. */
+    /** Parses a directive list (RFC 9111 §5.2) with token or quoted values. */
     private static final class Directives {
+        private static final Pattern RESTRICTION = Pattern.compile(
+                "(?<![\\w-])(?:(private|no-store|no-cache)|max-age|s-maxage)(?![\\w-])", Pattern.CASE_INSENSITIVE);
+
         private final String text;
         private int at;
 
@@ -211,14 +221,33 @@ public record CacheControl(
             skip();
             boolean hasValue = at < text.length() && text.charAt(at) == '=';
             String value = "";
+            boolean malformed = name.indexOf(';') >= 0 || name.indexOf(':') >= 0;
             if (hasValue) {
                 at++;
                 skip();
-                value = at < text.length() && text.charAt(at) == '"' ? quoted() : token();
+                boolean isQuoted = at < text.length() && text.charAt(at) == '"';
+                value = isQuoted ? quoted() : token();
+                malformed |= !isQuoted && (value.indexOf(';') >= 0 || value.indexOf(' ') >= 0);
+                skip();
             }
+            malformed |= at < text.length() && text.charAt(at) != ',';
             toComma();
             if (!name.isEmpty()) {
                 sink.directive(name, value, hasValue);
+                if (malformed) {
+                    restrict(text.substring(start, Math.min(at, text.length())), sink);
+                }
+            }
+        }
+
+        /**
+         * Honors what a member such as {@code private; max-age=60} forbids, and nothing that it allows. If it were
+         * ignored, a personal response could be shared with a heuristic lifetime.
+         */
+        private static void restrict(String member, Sink sink) {
+            for (Matcher found = RESTRICTION.matcher(member); found.find(); ) {
+                String flag = found.group(1);
+                sink.directive(flag == null ? "max-age" : flag.toLowerCase(Locale.ROOT), "", false);
             }
         }
 

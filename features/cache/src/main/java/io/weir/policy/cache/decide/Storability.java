@@ -86,7 +86,7 @@ public final class Storability {
                 || control.maxAge() >= 0
                 || control.sMaxAge() >= 0
                 || isHeuristic(response.status());
-        boolean reusable = lifetime > 0 || response.validator() && response.status() == 200;
+        boolean reusable = lifetime > 0 || (response.validator() || control.allowsStale()) && response.status() == 200;
         return explicit && reusable ? Verdict.STORE : Verdict.USELESS;
     }
 
@@ -107,6 +107,11 @@ public final class Storability {
             case 400, 401, 406, 407, 408, 411, 412, 413, 415, 416, 417, 421, 425, 426, 428, 429, 431, 511 -> true;
             default -> false;
         };
+    }
+
+    /** Whether a response with this status shows that the stored one is obsolete. A 401 does: it is no longer public. */
+    public static boolean supersedes(int status) {
+        return status < 500 && status != 304 && (status == 401 || !isAboutTheRequest(status));
     }
 
     /** §5.2.2.3: statuses whose caching rules are implemented. */

@@ -31,10 +31,30 @@ final class CacheControlTest {
             x="a\\\"b, max-age=1", max-age=60 | 60   | an escaped quote ends nothing
             ,,, max-age=60 ,            | 60         | empty members
             ''                          | -1         | nothing is said
-            foo=1;max-age=60            | -1         | §5.2.3 what is unknown is ignored
+            foo=1;bar=60                | -1         | §5.2.3 what is unknown is ignored
+            public; max-age=60          | 0          | §4.2.1 malformed: stale
+            max-age: 60                 | 0          | §4.2.1 malformed: stale
             """)
     void ages(String text, long maxAge, String reason) {
         assertThat(CacheControl.parse(text).maxAge()).as(reason).isEqualTo(maxAge);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            private; max-age=300             | private, max-age=0
+            max-age=300;Private              | private, max-age=0
+            max-age=300 private              | private, max-age=0
+            no-cache no-store                | no-cache, no-store
+            x="a"; no-store, max-age=5       | no-store, max-age=5
+            public; s-maxage=60              | max-age=0
+            x; must-revalidate; x-private    | ''
+            private="x" , max-age=5          | private=x, max-age=5
+            """)
+    void aMalformedMemberForbidsButAllowsNothing(String text, String meaning) {
+        assertThat(CacheControl.parse(text)).isEqualTo(CacheControl.parse(meaning));
     }
 
     @Test

@@ -49,6 +49,9 @@ final class StorabilityTest {
             ''        | 302 | public                       | '' | 9 | STORE            | §3 public
             ''        | 404 | ''                           | '' | 9 | STORE            | §4.2.2 a heuristic, or the policy's word
             ''        | 200 | max-age=0                    | '' | 0 | USELESS          | stale at once, with nothing to ask with
+            ''        | 200 | max-age=0, stale-if-error=9  | '' | 0 | STORE            | RFC 5861 §4
+            ''        | 200 | max-age=0, stale-while-revalidate=9 | '' | 0 | STORE     | RFC 5861 §3
+            ''        | 200 | no-cache, stale-if-error=9   | '' | 0 | USELESS          | §4.2.4 never served stale
             """)
     void whatIsStored(
             String asked,
