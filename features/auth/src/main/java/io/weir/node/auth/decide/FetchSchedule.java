@@ -42,6 +42,11 @@ public record FetchSchedule(
         return known && now - fetched < MAX_STALE.toNanos();
     }
 
+    /** Whether the data has outlived its lifetime only because nobody asked for it, and not because the server fails. */
+    public boolean isOverdue(long now) {
+        return known && failures == 0 && now - fetched >= fresh;
+    }
+
     /** Whether an extra fetch for an unknown key is allowed now. */
     public boolean maySearch(long now) {
         return !searched || now - searchedAt >= BETWEEN_SEARCHES.toNanos();

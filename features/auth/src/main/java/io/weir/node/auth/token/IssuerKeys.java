@@ -17,6 +17,11 @@ interface IssuerKeys {
      */
     boolean await(Executor loop, Runnable then);
 
+    /** Whether the keys have expired and their replacement is being fetched, for which callers should {@link #await}. */
+    default boolean areOverdue() {
+        return false;
+    }
+
     /** Whether the keys were fetched before {@code unixSeconds}, so that newer ones may exist. */
     default boolean areOlderThan(long unixSeconds) {
         return false;

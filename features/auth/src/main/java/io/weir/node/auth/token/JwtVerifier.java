@@ -30,9 +30,11 @@ final class JwtVerifier implements TokenValidator {
     private static final class Refusal extends TokenCache.Entry {
         private final KeySet keys;
         private final Outcome.Bad outcome;
+        private final TokenVerdict.Valid times;
 
-        Refusal(byte[] hash, long untilSeconds, KeySet keys, Outcome.Bad outcome) {
-            super(hash, untilSeconds);
+        Refusal(byte[] hash, long nowSeconds, KeySet keys, Outcome.Bad outcome) {
+            super(hash, nowSeconds + REFUSED_FOR_SECONDS);
+            this.times = new TokenVerdict.Valid(nowSeconds, nowSeconds + REFUSED_FOR_SECONDS);
             this.keys = keys;
             this.outcome = outcome;
         }
@@ -85,7 +87,11 @@ final class JwtVerifier implements TokenValidator {
     public @Nullable VerifiedToken cached(byte[] hash) {
         SignedToken token = verified.find(hash);
         KeySet keys = token == null ? null : source.keys();
-        return token != null && keys != null && token.isSignedBy(keys) && token.isValidAt(clock.seconds())
+        return token != null
+                        && keys != null
+                        && !source.areOverdue()
+                        && token.isSignedBy(keys)
+                        && token.isValidAt(clock.seconds())
                 ? token
                 : null;
     }
@@ -103,7 +109,7 @@ final class JwtVerifier implements TokenValidator {
             return new Outcome.Bad(DenialReason.TOKEN_MALFORMED);
         }
         Refusal refusal = refused.find(hash);
-        if (refusal != null && refusal.keys.equals(source.keys())) {
+        if (refusal != null && refusal.times.holdsAt(clock.seconds()) && refusal.keys.equals(source.keys())) {
             return refusal.outcome;
         }
         Jws parsed = Jws.parse(token);
@@ -116,14 +122,18 @@ final class JwtVerifier implements TokenValidator {
     private @Nullable Outcome attempt(PendingVerification question, boolean mayAwait, boolean maySearch) {
         Jws token = question.token;
         KeySet keys = source.keys();
+        if (mayAwait
+                && (keys == null || source.areOverdue())
+                && source.await(question.loop, () -> again(question, false, maySearch))) {
+            return null;
+        }
         if (keys == null) {
-            boolean waits = mayAwait && source.await(question.loop, () -> again(question, false, maySearch));
-            return waits ? null : Outcome.UNKNOWN;
+            return Outcome.UNKNOWN;
         }
         List<JwsKey> candidates = keys.candidates(token.kid(), token.algorithm(), algorithms);
         if (candidates.isEmpty()) {
             boolean waits = maySearch
-                    && keys.misses(token.kid())
+                    && (keys.misses(token.kid()) || mayHaveNewerKey(token))
                     && source.refetch(question.loop, () -> again(question, mayAwait, false));
             if (waits) {
                 return null;
@@ -132,11 +142,13 @@ final class JwtVerifier implements TokenValidator {
             return changed ? attempt(question, mayAwait, false) : withoutKey(token, keys);
         }
         if (candidates.stream().allMatch(JwsKey::isQuick)) {
-            return decide(question, keys, candidates);
+            return decide(question, keys, candidates, false);
         }
         boolean taken = workers.trySubmit(() -> {
-            Outcome outcome = decide(question, keys, candidates);
-            question.loop.execute(() -> question.complete(outcome));
+            Outcome outcome = decide(question, keys, candidates, maySearch);
+            if (outcome != null) {
+                question.loop.execute(() -> question.complete(outcome));
+            }
         });
         return taken ? null : Outcome.UNKNOWN;
     }
@@ -158,14 +170,33 @@ final class JwtVerifier implements TokenValidator {
         }
     }
 
-    private Outcome decide(PendingVerification question, KeySet keys, List<JwsKey> candidates) {
+    /** Some issuers have no key ids, or keep the id when they replace a key. */
+    private boolean mayHaveNewerKey(Jws token) {
+        Map<String, Object> claims = StrictJson.object(token.payload());
+        if (claims == null || !rules.matchesIssuerAndAudience(claims)) {
+            return false;
+        }
+        Long issued = Claims.seconds(claims.get("iat"));
+        return source.areOlderThan((issued == null ? clock.seconds() : issued) + rules.leewaySeconds());
+    }
+
+    /** Null if the token waits for newer keys. */
+    private @Nullable Outcome decide(
+            PendingVerification question, KeySet keys, List<JwsKey> candidates, boolean maySearch) {
         long now = clock.seconds();
         for (JwsKey key : candidates) {
             if (key.verify(question.token)) {
                 return judge(question, keys, key, now);
             }
         }
-        return reject(question, keys, now, DenialReason.TOKEN_SIGNATURE);
+        if (maySearch && !keys.equals(source.keys())) {
+            question.loop.execute(() -> again(question, false, false));
+            return null;
+        }
+        boolean waits = maySearch
+                && mayHaveNewerKey(question.token)
+                && source.refetch(question.loop, () -> again(question, false, false));
+        return waits ? null : reject(question, keys, now, DenialReason.TOKEN_SIGNATURE);
     }
 
     private Outcome judge(PendingVerification question, KeySet keys, JwsKey key, long now) {
@@ -192,7 +223,7 @@ final class JwtVerifier implements TokenValidator {
 
     private Outcome reject(PendingVerification question, KeySet keys, long now, DenialReason reason) {
         Outcome.Bad outcome = new Outcome.Bad(reason);
-        refused.put(new Refusal(question.hash, now + REFUSED_FOR_SECONDS, keys, outcome), now);
+        refused.put(new Refusal(question.hash, now, keys, outcome), now);
         return outcome;
     }
 

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of an issuer, as published at one time. Immutable. */
 record KeySet(List<JwsKey> keys) {
-    /** Limit on the keys tried for a token without a key id. */
-    private static final int MAX_TRIED = 4;
+    /** Limit on the keys tried if the token or the keys have no key id. */
+    private static final int MAX_TRIED = 10;
 
     KeySet {
         keys = List.copyOf(keys);

@@ -56,6 +56,8 @@ final class KeySource implements IssuerKeys {
     /** Nothing is due before this time, in monotonic nanoseconds. */
     private volatile long quietUntil;
 
+    private volatile boolean overdue;
+
     private FetchSchedule schedule = FetchSchedule.START;
     private boolean fetching;
 
@@ -100,6 +102,7 @@ final class KeySource implements IssuerKeys {
             quietUntil = now + Duration.ofSeconds(1).toNanos();
             begin = !fetching && schedule.isDue(now);
             fetching |= begin;
+            overdue = fetching && schedule.isOverdue(now);
         }
         if (begin) {
             begin(now);
@@ -117,6 +120,11 @@ final class KeySource implements IssuerKeys {
     }
 
     @Override
+    public boolean areOverdue() {
+        return overdue;
+    }
+
+    @Override
     public boolean areOlderThan(long unixSeconds) {
         return fetchedSeconds < unixSeconds;
     }
@@ -131,7 +139,7 @@ final class KeySource implements IssuerKeys {
         long now = clock.nanos();
         boolean begin;
         synchronized (this) {
-            if (!searching && keys != null && schedule.isUsable(now)) {
+            if (!searching && keys != null && !overdue && schedule.isUsable(now)) {
                 // The keys arrived after the caller checked.
                 loop.execute(then);
                 return true;
@@ -170,6 +178,7 @@ final class KeySource implements IssuerKeys {
                 schedule = schedule.failed(began);
             }
             fetching = false;
+            overdue = false;
             waiters = new ArrayList<>(waiting);
             waiting.clear();
         }

@@ -13,6 +13,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -21,9 +22,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -442,5 +445,55 @@ class JwtVerifierTest {
     @CsvSource({"128, 32", "251, 32", "487, 64", "1000, 128", "1536, 128", "16384, 256"})
     void theCacheGrowsWithTheHeap(long mebibytes, int size) {
         assertThat(TokenCache.sizeFor(mebibytes << 20, 32)).isEqualTo(size);
+    }
+
+    private JwtVerifier fetching(Supplier<CompletionStage<KeySource.Fetched>> fetch) {
+        KeySource source = new KeySource("test", fetch, clock, new IdentityProviders.FetchCounters());
+        return new JwtVerifier(source, Set.of(), joe(), new BoundedWork(Runnable::run, 1, 9), clock);
+    }
+
+    private static KeySource.Fetched published(TestKey key) {
+        return new KeySource.Fetched(jwks(key.jwk()), Duration.ofMinutes(1));
+    }
+
+    @Test
+    void aKeyThatIsReplacedUnderItsIdIsFetched() {
+        TestKey next = TestKey.of("ES256", "ec");
+        AtomicInteger fetches = new AtomicInteger();
+        JwtVerifier verifier = fetching(
+                () -> CompletableFuture.completedFuture(published(fetches.incrementAndGet() == 1 ? EC : next)));
+        assertThat(verify(verifier, EC.sign(claims()))).isInstanceOf(Outcome.Good.class);
+        long now = seconds.addAndGet(5);
+        assertThat(verify(verifier, next.sign(with("iat", now)))).isInstanceOf(Outcome.Good.class);
+        assertThat(verify(verifier, EC.sign(with("iat", now + 1)))).isInstanceOf(Outcome.Bad.class);
+        assertThat(fetches).hasValue(2);
+    }
+
+    @Test
+    void afterAQuietTimeTokensWaitForCurrentKeys() {
+        CompletableFuture<KeySource.Fetched> second = new CompletableFuture<>();
+        AtomicInteger fetches = new AtomicInteger();
+        JwtVerifier verifier = fetching(
+                () -> fetches.incrementAndGet() == 1 ? CompletableFuture.completedFuture(published(EC)) : second);
+        String token = EC.sign(claims());
+        byte[] bytes = token.getBytes(StandardCharsets.US_ASCII);
+        assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
+        seconds.addAndGet(61);
+        assertThat(verifier.cached(Sha256.of(bytes))).isNull();
+        CompletableFuture<Outcome> later = new CompletableFuture<>();
+        assertThat(verifier.verify(Sha256.of(bytes), bytes, Runnable::run, later::complete))
+                .isNull();
+        second.complete(published(RSA));
+        assertThat(later.getNow(null)).isInstanceOf(Outcome.Bad.class);
+    }
+
+    @Test
+    void aTokenThatExpiredByAWrongClockIsValidAfterItsCorrection() {
+        JwtVerifier verifier = verifier(jwks(EC.jwk()), joe());
+        String token = EC.sign(claims());
+        seconds.addAndGet(3_600);
+        assertThat(verify(verifier, token)).isInstanceOf(Outcome.Bad.class);
+        seconds.addAndGet(-3_600);
+        assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
     }
 }
