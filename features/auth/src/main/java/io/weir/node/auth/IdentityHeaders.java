@@ -131,7 +131,7 @@ public final class IdentityHeaders {
                 return plain.text();
             }
             if (part instanceof Part.Claim claim) {
-                return claim(identity.claims().get(claim.name()));
+                return claim(Claims.at(identity.claims(), claim.name()));
             }
             if (part instanceof Part.Metadata field) {
                 return claim(identity.consumer().metadata().get(field.name()));

@@ -85,6 +85,21 @@ class TokensOnTheWireTest {
     }
 
     @Test
+    void nestedClaimsAreForwarded() {
+        try (TestGateway gateway = TestGateway.start(
+                        AuthFakes.asking(
+                                new OutboundCalls(new TestClock()), FakePorts.NO_SECRETS, revocations, workers),
+                        document(discovered())
+                                .replace("any-of:", "forward: { X-Roles: \"{claim.realm.roles}\" }, any-of:"));
+                WireClient client = gateway.client()) {
+            Map<String, Object> claims = issuer.claims("ann", "orders");
+            claims.put("realm", Map.of("roles", List.of("a", "b")));
+            assertThat(ask(client, issuer.key().sign(claims)).status()).isEqualTo(200);
+            assertThat(backend.request().field("X-Roles")).contains("a, b");
+        }
+    }
+
+    @Test
     void withoutAGoodTokenTheResponseSaysNoMoreThanThat() {
         try (TestGateway gateway = gateway(discovered());
                 WireClient client = gateway.client()) {
