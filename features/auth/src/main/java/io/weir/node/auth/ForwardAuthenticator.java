@@ -17,6 +17,8 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.HeaderValueEncoder;
 import io.weir.protocol.http.value.IpAddress;
+import io.weir.protocol.http.value.Unicode;
+import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +41,9 @@ final class ForwardAuthenticator implements Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardAuthenticator.class);
     private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     private static final int MAX_BYTES = 64 * 1024;
+
+    /** How {@link HttpCalls} reports a body above the limit. */
+    private static final String TOO_LARGE = "more than " + MAX_BYTES + " bytes";
     /** Limit on concurrent calls. */
     private static final int MAX_CONCURRENT_CALLS = 5_000;
     /** Response headers relayed to the client. */
@@ -77,10 +82,7 @@ final class ForwardAuthenticator implements Authenticator {
         CoreContext.of(exchange).extendWait(policy.timeout().toNanos());
         ask(exchange).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
             activeCalls.decrementAndGet();
-            later.onResult(
-                    reply == null
-                            ? undecided(Failures.ofCall(failure, cause -> Optional.empty()))
-                            : decided(exchange, reply));
+            later.onResult(reply == null ? failed(failure) : decided(exchange, reply));
         }));
         return Result.PENDING;
     }
@@ -122,7 +124,23 @@ final class ForwardAuthenticator implements Authenticator {
         return "";
     }
 
+    /** A response that is too large may be a denial, so {@code when-down} does not apply to it. */
+    private Result failed(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (String.valueOf(cause.getMessage()).contains(TOO_LARGE)) {
+                logUndecided("its response has a body of more than 64 KiB");
+                return Result.UNAVAILABLE;
+            }
+        }
+        return undecided(Failures.ofCall(failure, cause -> Optional.empty()));
+    }
+
     private Result undecided(String reason) {
+        logUndecided(reason);
+        return policy.admitsWhenDown() ? Result.NOBODY : Result.UNAVAILABLE;
+    }
+
+    private void logUndecided(String reason) {
         if (failureLog.tryAcquire()) {
             // The path and the query may have secrets.
             LOG.warn(
@@ -130,7 +148,6 @@ final class ForwardAuthenticator implements Authenticator {
                     policy.url().getAuthority(),
                     reason);
         }
-        return policy.admitsWhenDown() ? Result.NOBODY : Result.UNAVAILABLE;
     }
 
     private Result decided(FilterContext exchange, HttpCalls.Reply reply) {
@@ -155,24 +172,29 @@ final class ForwardAuthenticator implements Authenticator {
     private Result admit(FilterContext exchange, HttpCalls.Reply reply) {
         StringBuilder lines = new StringBuilder();
         for (String name : policy.responseFields()) {
-            String value = first(reply, name);
-            if (value != null) {
+            for (String value : reply.fields().getOrDefault(lower(name), List.of())) {
                 lines.append(name)
                         .append(": ")
-                        .append(HeaderValueEncoder.value(value))
+                        .append(isFieldValue(value) ? value : HeaderValueEncoder.value(value))
                         .append("\r\n");
             }
         }
         if (!lines.isEmpty()) {
-            exchange.request().addLines(lines.toString().getBytes(StandardCharsets.US_ASCII));
+            exchange.request().addLines(lines.toString().getBytes(StandardCharsets.ISO_8859_1));
         }
         pass(exchange, reply, policy.clientFields());
         String consumer = policy.consumerField().map(name -> first(reply, name)).orElse("");
         return consumer.isEmpty() ? Result.NOBODY : new Result.ValidCredential(identity(consumer));
     }
 
-    private Identity identity(String name) {
-        return consumers.named(name, "forward-auth");
+    /** RFC 9110 §5.5. The HTTP client has read each byte as one character. */
+    private static boolean isFieldValue(String value) {
+        return value.chars().allMatch(c -> c >= 0x20 && c != 0x7f && c <= 0xff);
+    }
+
+    private Identity identity(String header) {
+        String name = Utf8.decode(header.getBytes(StandardCharsets.ISO_8859_1));
+        return consumers.named(name == null ? header : Unicode.normalize(name), "forward-auth");
     }
 
     /** Keeps the server's cookies, which may end a session or begin a login. */

@@ -344,4 +344,43 @@ class DecidersOnTheWireTest {
             assertThat(issuer.requestId(TestIssuer.INTROSPECT)).isEqualTo("r2");
         }
     }
+
+    @Test
+    void introspectionAllowsForAFastClockAndForNulls() {
+        try (TestGateway gateway = gateway(introspection(", issuer: id"));
+                WireClient client = gateway.client()) {
+            long soon = Instant.now().getEpochSecond() + 25;
+            assertThat(ask(client, issuer.opaque(active("iat", soon, "nbf", soon)))
+                            .status())
+                    .isEqualTo(200);
+            issuer.document(
+                    TestIssuer.INTROSPECT, "{\"active\":true,\"sub\":\"a\",\"nbf\":null,\"iat\":null,\"iss\":null}");
+            assertThat(ask(client, "nulls").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void headersOfTheDeciderReachTheBackendCompleteAndUnchanged() {
+        String name = "J\u00c3\u00b6rg"; // the bytes of UTF-8
+        try (TestBackend decider = TestBackend.answering(
+                        request -> answer(200, "X-User: " + name, "X-Roles: a%20b", "X-Roles: " + name));
+                TestGateway gateway =
+                        gateway(decider(decider, ", copy-response-headers: [X-Roles], consumer-header: X-User"));
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").status()).isEqualTo(200);
+            assertThat(backend.request().values("X-Roles")).containsExactly("a%20b", name);
+            assertThat(backend.request().field("X-Consumer-Name")).contains("J%C3%B6rg");
+        }
+    }
+
+    @Test
+    void aDenialWithALargeBodyIsNotTakenForAnOutage() {
+        try (TestBackend decider = TestBackend.answering(
+                        request -> "HTTP/1.1 401 No\r\nContent-Length: 70000\r\n\r\n" + "x".repeat(70_000));
+                TestGateway gateway = gateway(decider(decider, ", when-down: allow"));
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").status()).isEqualTo(503);
+            assertThat(backend.requests()).isEmpty();
+        }
+    }
 }

@@ -37,13 +37,19 @@ final class Introspector implements TokenValidator {
     /** Limit on concurrent calls. */
     private static final int MAX_CONCURRENT_CALLS = 1_000;
 
+    /** How far the issuer's clock may be ahead. The end of a token gets no leeway. */
+    private static final long LEEWAY_SECONDS = 30;
+
+    /** Some servers write these as null if the token has none. */
+    private static final List<String> OPTIONAL = List.of("exp", "nbf", "iat", "iss");
+
     private static final class Refusal extends TokenCache.Entry {
-        private final long untilSeconds;
+        private final TokenVerdict.Valid times;
         private final Outcome.Bad outcome;
 
-        Refusal(byte[] hash, long untilSeconds, Outcome.Bad outcome) {
+        Refusal(byte[] hash, long fromSeconds, long untilSeconds, Outcome.Bad outcome) {
             super(hash, untilSeconds);
-            this.untilSeconds = untilSeconds;
+            this.times = new TokenVerdict.Valid(fromSeconds, untilSeconds);
             this.outcome = outcome;
         }
     }
@@ -91,7 +97,7 @@ final class Introspector implements TokenValidator {
             return new Outcome.Bad(DenialReason.TOKEN_MALFORMED);
         }
         Refusal refusal = inactive.find(hash);
-        if (refusal != null && clock.seconds() < refusal.untilSeconds) {
+        if (refusal != null && refusal.times.holdsAt(clock.seconds())) {
             return refusal.outcome;
         }
         boolean[] first = new boolean[1];
@@ -157,16 +163,36 @@ final class Introspector implements TokenValidator {
         if (claims == null || !(claims.get("active") instanceof Boolean isActive)) {
             return Outcome.UNKNOWN;
         }
+        OPTIONAL.forEach(name -> claims.remove(name, null));
         long now = clock.seconds();
-        DenialReason flaw = isActive ? denialReason(claims, now) : DenialReason.TOKEN_INACTIVE;
-        if (flaw != null) {
-            Outcome.Bad outcome = new Outcome.Bad(flaw);
-            inactive.put(new Refusal(hash, now + cacheSeconds, outcome), now);
-            return outcome;
+        if (!isActive || isOfOtherIssuer(claims)) {
+            return reject(hash, isActive ? DenialReason.TOKEN_ISSUER : DenialReason.TOKEN_INACTIVE, now, cacheSeconds);
         }
-        VerifiedToken token = new Introspected(hash, claims, times(claims, now));
+        TokenVerdict verdict = rules.validate("", ending(claims, now));
+        if (verdict instanceof TokenVerdict.Invalid bad) {
+            return reject(hash, bad.reason(), now, cacheSeconds);
+        }
+        TokenVerdict.Valid times = (TokenVerdict.Valid) verdict;
+        if (now >= times.untilSeconds()) {
+            return reject(hash, DenialReason.TOKEN_EXPIRED, now, cacheSeconds);
+        }
+        if (now + LEEWAY_SECONDS < times.fromSeconds()) {
+            long wait = times.fromSeconds() - LEEWAY_SECONDS - now;
+            return reject(hash, DenialReason.TOKEN_NOT_YET_VALID, now, Math.min(wait, cacheSeconds));
+        }
+        // If the clock is set back, the issuer is asked again.
+        VerifiedToken token = new Introspected(
+                hash,
+                claims,
+                new TokenVerdict.Valid(now - LEEWAY_SECONDS, Math.min(times.untilSeconds(), now + cacheSeconds)));
         active.put(token, now);
         return new Outcome.Good(token);
+    }
+
+    private Outcome reject(byte[] hash, DenialReason reason, long now, long forSeconds) {
+        Outcome.Bad outcome = new Outcome.Bad(reason);
+        inactive.put(new Refusal(hash, now, now + forSeconds, outcome), now);
+        return outcome;
     }
 
     /** A cached result; the token itself may be valid for longer. */
@@ -185,29 +211,10 @@ final class Introspector implements TokenValidator {
         }
     }
 
-    /** The reason to reject an active token (not meant for this gateway, or expired), or null. */
-    private @Nullable DenialReason denialReason(Map<String, Object> claims, long now) {
-        boolean foreign = policy.issuer().isPresent()
+    private boolean isOfOtherIssuer(Map<String, Object> claims) {
+        return policy.issuer().isPresent()
                 && claims.containsKey("iss")
                 && !policy.issuer().get().equals(claims.get("iss"));
-        if (foreign) {
-            return DenialReason.TOKEN_ISSUER;
-        }
-        TokenVerdict verdict = rules.validate("", ending(claims, now));
-        if (verdict instanceof TokenVerdict.Invalid bad) {
-            return bad.reason();
-        }
-        TokenVerdict.Valid good = (TokenVerdict.Valid) verdict;
-        if (good.holdsAt(now)) {
-            return null;
-        }
-        return now < good.fromSeconds() ? DenialReason.TOKEN_NOT_YET_VALID : DenialReason.TOKEN_EXPIRED;
-    }
-
-    /** The validity period of a token that passed {@link #denialReason}. */
-    private TokenVerdict.Valid times(Map<String, Object> claims, long now) {
-        TokenVerdict.Valid good = (TokenVerdict.Valid) rules.validate("", ending(claims, now));
-        return new TokenVerdict.Valid(good.fromSeconds(), Math.min(good.untilSeconds(), now + cacheSeconds));
     }
 
     private Map<String, Object> ending(Map<String, Object> claims, long now) {
