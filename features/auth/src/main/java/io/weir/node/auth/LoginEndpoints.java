@@ -41,7 +41,7 @@ final class LoginEndpoints {
     private static final HeaderName REQUESTED_WITH = HeaderName.of("x-requested-with");
     private static final byte[] NAVIGATE = Octets.ascii("navigate");
     private static final byte[] NO_BODY = new byte[0];
-    private static final int MAX_PARAMETER_LENGTH = 4_000;
+    private static final int MAX_PARAMETER_LENGTH = 16_000;
 
     private final Credential.Oidc policy;
     private final LoginFlow logins;
@@ -340,7 +340,7 @@ final class LoginEndpoints {
     }
 
     private static String parameter(RequestHead head, String name) {
-        byte[] into = new byte[MAX_PARAMETER_LENGTH];
+        byte[] into = new byte[Math.min(MAX_PARAMETER_LENGTH, head.queryEnd() - head.queryStart())];
         long range = QueryBytes.find(
                 head.buffer(), head.queryStart(), head.queryEnd(), name.getBytes(StandardCharsets.US_ASCII));
         int length = range < 0 ? -1 : QueryBytes.decode(head.buffer(), (int) (range >>> 32), (int) range, into);

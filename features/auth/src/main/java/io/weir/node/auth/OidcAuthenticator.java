@@ -90,6 +90,12 @@ final class OidcAuthenticator implements Authenticator {
             if (session == null) {
                 return Result.ABSENT;
             }
+            if (session.isNewerThan(old) && logins.sessions().isStale(session)) {
+                // The browser has missed this cookie for so long that it needs a refresh too.
+                pages.setSession(exchange, value);
+                LoginEndpoints.repeat(exchange);
+                return Result.RESPONDED;
+            }
             setSession(exchange, value);
         }
         return logins.sessions().isOutdated(session) ? Result.UNAVAILABLE : admit(exchange, session);

@@ -138,6 +138,11 @@ public final class TestIssuer implements AutoCloseable {
         documents.put(path, text);
     }
 
+    /** Undoes {@link #document}. */
+    public void restore(String path) {
+        documents.remove(path);
+    }
+
     /** Claims that are good for {@code audience} for the next minutes. */
     public Map<String, Object> claims(String subject, String audience) {
         long now = Instant.now().getEpochSecond();

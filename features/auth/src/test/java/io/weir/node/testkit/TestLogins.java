@@ -30,6 +30,9 @@ public final class TestLogins {
     private final Map<String, String> refreshTokens = new ConcurrentHashMap<>();
     private final AtomicInteger refreshed = new AtomicInteger();
     private volatile Map<String, Object> profile = Map.of();
+    private volatile int refreshStatus;
+    private volatile String refreshError = "";
+    private volatile String granted = "";
     private volatile boolean refreshes;
     private volatile boolean sendsIdTokens;
     private volatile boolean endsSessions;
@@ -68,6 +71,17 @@ public final class TestLogins {
     /** Ends all logins here: nothing can be refreshed any more. */
     public void forgetAll() {
         refreshTokens.clear();
+    }
+
+    /** Responds to refreshes with this error from now on, without using up the token. Status 0 ends that. */
+    public void failRefreshes(int status, String error) {
+        refreshError = "{\"error\":\"" + error + "\"}";
+        refreshStatus = status;
+    }
+
+    /** Grants these scopes at logins from now on, whichever are requested. */
+    public void grant(String scope) {
+        granted = scope;
     }
 
     /** How often a session was refreshed. */
@@ -156,7 +170,7 @@ public final class TestLogins {
                 "token_type",
                 "Bearer",
                 "scope",
-                asked.getOrDefault("scope", ""),
+                granted.isEmpty() ? asked.getOrDefault("scope", "") : granted,
                 "id_token",
                 issuer.key().sign(change.apply(claims))));
         if (refreshes) {
@@ -182,6 +196,10 @@ public final class TestLogins {
     }
 
     private void refresh(HttpExchange exchange, String token) throws IOException {
+        if (refreshStatus != 0) {
+            TestIssuer.send(exchange, refreshStatus, refreshError);
+            return;
+        }
         String of = refreshTokens.remove(token);
         if (of == null) {
             refreshTokens.clear();

@@ -95,6 +95,10 @@ final class CodeExchange {
                         .orElseGet(() -> CompletableFuture.completedFuture(claims))
                         .thenAccept(all -> loop.execute(() -> then.accept(beginSession(all, response, login, ticket))));
             } else {
+                if (outcome instanceof Outcome.Bad bad) {
+                    LOG.warn(
+                            "a login at {} failed, because its ID token is invalid: {}", policy.issuer(), bad.reason());
+                }
                 then.accept(
                         outcome instanceof Outcome.Unknown
                                 ? LoginResult.UNKNOWN

@@ -129,7 +129,14 @@ public final class LoginFlow {
         this.sessions = new Sessions(policy, sealing, clock);
         this.redemption = new CodeExchange(policy, idTokens, calls, sessions);
         this.refresh = new SessionRefresh(
-                policy, idTokens, calls, sessions, this::provider, session -> end(session, "identity provider"), clock);
+                policy,
+                idTokens,
+                calls,
+                sessions,
+                source,
+                session -> end(session, "identity provider"),
+                clock,
+                deadlines);
         this.logouts = new LogoutTokens(policy, logoutTokens, ends, clock);
     }
 
@@ -346,7 +353,9 @@ public final class LoginFlow {
         session.map(ended -> ended.login().idToken())
                 .filter(token -> !token.isEmpty() && policy.providerLogout() == Credential.ProviderLogout.ID_TOKEN)
                 .ifPresent(token -> query.put("id_token_hint", token));
+        // The endpoint is still right when the keys have expired because nobody has logged in at this node.
         return provider()
+                .or(source::provider)
                 .filter(any -> policy.providerLogout() != Credential.ProviderLogout.OFF)
                 .flatMap(ProviderMetadata::endSession)
                 .map(endpoint -> with(endpoint, query))

@@ -19,22 +19,30 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Calls identity providers with a policy's CAs and secrets, which are reread for each call to allow rotation. Any
- * status but 200 is a failure, reported without request or response content. Never blocks.
+ * status but 200 is a failure, reported with no content but the error code. Never blocks.
  */
 final class ProviderClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_BYTES = 512 * 1024;
     private static final Map<String, String> FORM_HEADERS =
             Map.of("Content-Type", "application/x-www-form-urlencoded", "Accept", "application/json");
+
+    private static final Pattern ERROR_CODE = Pattern.compile("[a-z_]{1,40}");
+
+    /** These errors are about the gateway or the provider, and say nothing about a user's grant. */
+    private static final Set<String> NOT_ABOUT_GRANT =
+            Set.of("invalid_client", "unauthorized_client", "server_error", "temporarily_unavailable");
 
     private final HttpCalls calls;
     private final Secrets secrets;
@@ -121,25 +129,48 @@ final class ProviderClient {
 
     private static HttpCalls.Reply requireOk(URI uri, HttpCalls.Reply reply) {
         if (reply.status() != 200) {
-            throw new CompletionException(new BadStatus(uri, reply.status()));
+            throw new CompletionException(new BadStatus(uri, reply.status(), errorCode(reply)));
         }
         return reply;
+    }
+
+    /** The {@code error} of RFC 6749 §5.2; empty if there is none, or if it could be something else. */
+    private static String errorCode(HttpCalls.Reply reply) {
+        Map<String, Object> body = StrictJson.object(reply.body());
+        return body != null
+                        && body.get("error") instanceof String code
+                        && ERROR_CODE.matcher(code).matches()
+                ? code
+                : "";
     }
 
     /** A response with an unexpected status. */
     private static final class BadStatus extends IOException {
         private static final long serialVersionUID = 1L;
         private final int status;
+        private final String code;
 
-        BadStatus(URI uri, int status) {
-            super(uri + " returned " + status);
+        BadStatus(URI uri, int status, String code) {
+            super(uri + " returned " + status + (code.isEmpty() ? "" : " " + code));
+            this.code = code;
             this.status = status;
         }
     }
 
-    /** Whether the provider rejected the request (RFC 6749 §5.2), as opposed to being unavailable. */
+    /**
+     * Whether the provider rejected the code or the refresh token (RFC 6749 §5.2), as opposed to being unavailable or
+     * rejecting the gateway. The standard has 400 for that, but some providers send 401 or 403.
+     */
     static boolean isRejection(Throwable failure) {
-        return Failures.unwrap(failure) instanceof BadStatus bad && bad.status == 400;
+        if (!(Failures.unwrap(failure) instanceof BadStatus bad)) {
+            return false;
+        }
+        return switch (bad.status) {
+            case 400 -> !NOT_ABOUT_GRANT.contains(bad.code);
+            case 401 -> bad.code.equals("invalid_grant");
+            case 403 -> bad.code.equals("invalid_grant") || bad.code.equals("access_denied");
+            default -> false;
+        };
     }
 
     private CompletionStage<List<X509Certificate>> trusted(Optional<SecretRef> trust) {

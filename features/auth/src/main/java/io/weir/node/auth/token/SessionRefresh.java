@@ -11,6 +11,7 @@ import io.weir.node.auth.token.Sessions.SessionClaims;
 import io.weir.node.auth.token.TokenValidator.Outcome;
 import io.weir.node.state.CallContext;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +30,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +65,16 @@ final class SessionRefresh {
         Elsewhere ELSEWHERE = new Elsewhere();
     }
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /** How long a request waits. */
+    private static final Duration WAIT = Duration.ofSeconds(3);
+
+    /** The call goes on after the wait, because its response may have the only valid refresh token. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    /** How long a browser that has missed its new cookie can still get it. */
+    private static final Duration RENEWAL_KEPT = Duration.ofMinutes(10);
+
+    private static final int MAX_RENEWAL_BYTES = 8 * 1024 * 1024;
     /** How long requests with the old cookie get the same result. */
     private static final long REMEMBERED_SECONDS = 30;
 
@@ -75,13 +87,14 @@ final class SessionRefresh {
     private final JwtVerifier idTokens;
     private final ProviderClient calls;
     private final Sessions sessions;
-    private final Supplier<Optional<ProviderMetadata>> provider;
+    private final KeySource source;
+    private final NodeClock deadlines;
     private final Consumer<SessionToken> ended;
     private final TokenClock clock;
-    private final Cache<String, CompletableFuture<RefreshResult>> recent = Caffeine.newBuilder()
-            .maximumSize(MAX_REMEMBERED)
-            .expireAfterWrite(Duration.ofSeconds(REMEMBERED_SECONDS))
-            .build();
+    private final Cache<String, CompletableFuture<RefreshResult>> recent;
+
+    /** The new cookies, by the generation of those that they replace. */
+    private final Cache<String, String> renewals;
     /** The end of the backoff after an issuer failure, in monotonic nanoseconds. */
     private volatile long quietUntil;
 
@@ -91,14 +104,27 @@ final class SessionRefresh {
             JwtVerifier idTokens,
             ProviderClient calls,
             Sessions sessions,
-            Supplier<Optional<ProviderMetadata>> provider,
+            KeySource source,
             Consumer<SessionToken> ended,
-            TokenClock clock) {
+            TokenClock clock,
+            NodeClock deadlines) {
         this.policy = policy;
         this.idTokens = idTokens;
         this.calls = calls;
         this.sessions = sessions;
-        this.provider = provider;
+        this.source = source;
+        this.deadlines = deadlines;
+        this.recent = Caffeine.newBuilder()
+                .ticker(clock::nanos)
+                .maximumSize(MAX_REMEMBERED)
+                .expireAfterWrite(Duration.ofSeconds(REMEMBERED_SECONDS))
+                .build();
+        this.renewals = Caffeine.newBuilder()
+                .ticker(clock::nanos)
+                .maximumWeight(MAX_RENEWAL_BYTES)
+                .<String, String>weigher((generation, value) -> value.length())
+                .expireAfterWrite(RENEWAL_KEPT)
+                .build();
         this.ended = ended;
         this.clock = clock;
         this.quietUntil = clock.nanos();
@@ -111,7 +137,12 @@ final class SessionRefresh {
             CallContext context,
             Executor loop,
             Consumer<RefreshResult> then) {
-        String generation = session.id() + " " + session.checked();
+        String generation = generation(session);
+        String renewal = renewals.getIfPresent(generation);
+        if (renewal != null) {
+            loop.execute(() -> then.accept(new RefreshResult.SessionRenewed(renewal)));
+            return;
+        }
         CompletableFuture<RefreshResult> mine = new CompletableFuture<>();
         CompletableFuture<RefreshResult> others = recent.asMap().putIfAbsent(generation, mine);
         (others == null ? mine : others)
@@ -139,6 +170,10 @@ final class SessionRefresh {
         });
     }
 
+    private static String generation(SessionToken session) {
+        return session.id() + " " + session.checked();
+    }
+
     /** The mark changes periodically, in case the refreshing node has died. */
     private ReplayDetector.Mark mark(String generation) {
         long now = clock.seconds();
@@ -149,7 +184,21 @@ final class SessionRefresh {
 
     private void ask(
             SessionToken session, ProviderClient client, Executor loop, CompletableFuture<RefreshResult> then) {
-        Optional<ProviderMetadata> metadata = provider.get();
+        Runnable cancel = deadlines.onDeadline(WAIT, () -> {
+            if (!then.isDone()) {
+                then.complete(failed(new IOException("it did not respond in time")));
+            }
+        });
+        then.thenRun(cancel);
+        // A node that has just started, or has had no logins for a day, first needs the discovery document.
+        if (source.keys() != null || !source.await(loop, () -> post(session, client, loop, then))) {
+            post(session, client, loop, then);
+        }
+    }
+
+    private void post(
+            SessionToken session, ProviderClient client, Executor loop, CompletableFuture<RefreshResult> then) {
+        Optional<ProviderMetadata> metadata = source.keys() == null ? Optional.empty() : source.provider();
         Optional<URI> endpoint = metadata.flatMap(ProviderMetadata::token);
         if (endpoint.isEmpty()) {
             then.complete(RefreshResult.UNKNOWN);
@@ -167,7 +216,9 @@ final class SessionRefresh {
                     if (refreshed instanceof RefreshResult.SessionEnded) {
                         ended.accept(session);
                     }
-                    then.complete(refreshed);
+                    if (!then.complete(refreshed)) {
+                        recent.put(generation(session), CompletableFuture.completedFuture(refreshed));
+                    }
                 });
     }
 
@@ -187,20 +238,71 @@ final class SessionRefresh {
             return CompletableFuture.failedFuture(new IOException("the token response is invalid"));
         }
         SessionToken.Grant grant = sessions.granted(response, session.refreshToken());
-        return claims(response, client, loop).thenApply(claims -> {
-            if (claims == null) {
+        return claims(response, client, loop).handle((claims, failure) -> {
+            if (failure != null) {
+                // The old refresh token may be used up. The session gets the new tokens, and its claims stay due.
+                LOG.warn(
+                        "the claims of a session at {} were not refreshed: {}",
+                        policy.issuer(),
+                        KeySource.reason(failure));
+                return renewed(
+                        session,
+                        session.claims(),
+                        new SessionToken.Grant(
+                                session.checked(), grant.refreshToken(), grant.accessToken(), grant.accessEnd()));
+            }
+            RefreshResult result = withClaims(session, claims, response, grant);
+            if (result instanceof RefreshResult.SessionRenewed renewal) {
+                renewals.put(generation(session), renewal.value());
+            }
+            return result;
+        });
+    }
+
+    private RefreshResult withClaims(
+            SessionToken session,
+            @Nullable Map<String, Object> claims,
+            Map<String, Object> response,
+            SessionToken.Grant grant) {
+        if (claims == null) {
+            return renewed(session, session.claims(), grant);
+        }
+        if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
+            return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
+        }
+        if (!(response.get("id_token") instanceof String) && lacksIdentity(session, claims)) {
+            if (policy.session().refresh().isEmpty()) {
                 return renewed(session, session.claims(), grant);
             }
-            if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
-                return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
-            }
-            Map<String, Object> kept = new HashMap<>(SessionClaims.of(policy, claims, Claims.text(response, "scope")));
-            Object id = session.claims().get(ProviderSessions.ID);
-            if (id != null) {
-                kept.putIfAbsent(ProviderSessions.ID, id);
-            }
-            return renewed(session, kept, grant);
-        });
+            LOG.warn(
+                    "a session at {} ends, because its refresh has no ID token and UserInfo lacks its groups or its consumer",
+                    policy.issuer());
+            return RefreshResult.OVER;
+        }
+        Map<String, Object> kept = new HashMap<>(SessionClaims.of(policy, claims, scope(session, response)));
+        Object id = session.claims().get(ProviderSessions.ID);
+        if (id != null) {
+            kept.putIfAbsent(ProviderSessions.ID, id);
+        }
+        return renewed(session, kept, grant);
+    }
+
+    /** UserInfo often has fewer claims than the ID token, so a missing one does not mean that the user has lost it. */
+    private boolean lacksIdentity(SessionToken session, Map<String, Object> userInfo) {
+        return Stream.concat(Stream.of(policy.mapping().consumer()), policy.mapping().groups().stream())
+                .anyMatch(name -> Claims.at(userInfo, name) == null
+                        && (Claims.at(session.claims(), name) != null || Claims.isIncomplete(session.claims(), name)));
+    }
+
+    /** A response without a scope grants no more than the login did (RFC 6749 §6). */
+    private String scope(SessionToken session, Map<String, Object> response) {
+        String scope = Claims.text(response, "scope");
+        List<String> before = Claims.words(session.claims(), policy.mapping().scopes());
+        return !scope.isEmpty()
+                ? scope
+                : policy.scopes().stream()
+                        .filter(one -> one.equals("openid") || before.contains(one))
+                        .collect(Collectors.joining(" "));
     }
 
     private RefreshResult renewed(SessionToken session, Map<String, Object> claims, SessionToken.Grant grant) {
@@ -215,7 +317,7 @@ final class SessionRefresh {
     private CompletionStage<@Nullable Map<String, Object>> claims(
             Map<String, Object> response, ProviderClient client, Executor loop) {
         Optional<UserInfo> userInfo =
-                UserInfo.of(policy, client, provider.get().flatMap(ProviderMetadata::userInfo), response);
+                UserInfo.of(policy, client, source.provider().flatMap(ProviderMetadata::userInfo), response);
         if (response.get("id_token") instanceof String idToken) {
             CompletionStage<Map<String, Object>> claims = verified(idToken.getBytes(StandardCharsets.ISO_8859_1), loop);
             return userInfo.isEmpty() ? claims : claims.thenCompose(userInfo.get()::complete);

@@ -124,6 +124,11 @@ public final class SessionToken extends VerifiedToken {
         return false;
     }
 
+    /** Whether it comes from a later refresh. */
+    public boolean isNewerThan(SessionToken other) {
+        return checked() > other.checked();
+    }
+
     /** The page for a callback with this state that is opened again. */
     public String pageOfLogin(String state) {
         return login.state.equals(state) && !login.page.isEmpty() ? login.page : "/";

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -46,7 +47,7 @@ public final class Sessions {
     /** RFC 6749 §A.12. */
     private static final Pattern ACCESS_TOKEN = Pattern.compile("[\\x20-\\x7e]+");
 
-    private static final Pattern SECONDS = Pattern.compile("[1-9][0-9]{0,9}");
+    private static final Pattern SECONDS = Pattern.compile("([1-9][0-9]{0,9})(\\.[0-9]+)?");
 
     private static final int REMEMBERED = TokenCache.sizeForHeap(16 * 1024);
     private static final int LONG_REMEMBERED = 512;
@@ -177,12 +178,12 @@ public final class Sessions {
         long now = clock.seconds();
         String next = Claims.text(response, "refresh_token");
         String access = Claims.text(response, "access_token");
-        String lifetime = Claims.text(response, "expires_in");
+        Matcher lifetime = SECONDS.matcher(Claims.text(response, "expires_in"));
         return new SessionToken.Grant(
                 now,
                 next.isEmpty() ? refreshToken : next,
                 accessTokenHeader.isPresent() && ACCESS_TOKEN.matcher(access).matches() ? access : "",
-                SECONDS.matcher(lifetime).matches() ? now + Long.parseLong(lifetime) : Long.MAX_VALUE);
+                lifetime.matches() ? now + Long.parseLong(lifetime.group(1)) : Long.MAX_VALUE);
     }
 
     boolean lacksAccessToken(SessionToken.Grant grant) {

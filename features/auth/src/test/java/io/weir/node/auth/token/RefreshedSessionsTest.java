@@ -20,11 +20,14 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an issuer says of people who are logged in is never older than the policy wants. */
@@ -50,6 +54,7 @@ class RefreshedSessionsTest {
     private final long startSeconds = System.currentTimeMillis() / 1_000;
 
     private final AtomicLong ahead = new AtomicLong();
+    private final TestClock deadlines = new TestClock();
 
     @AfterEach
     void close() {
@@ -110,7 +115,7 @@ class RefreshedSessionsTest {
                                                     workers,
                                                     revocations,
                                                     clock,
-                                                    new TestClock())));
+                                                    deadlines)));
                 },
                 Documents.to(backend)
                         .route("policies: [in]")
@@ -361,5 +366,123 @@ class RefreshedSessionsTest {
         Map<String, Object> unverified = Map.of("sub", "a", "email", "boss@example.com", "email_verified", false);
         assertThat(UserInfo.merge(Map.of("sub", "a", "email_verified", true), unverified, List.of("email")))
                 .isEqualTo(unverified);
+    }
+
+    private int status(TestGateway gateway) {
+        return browser.script(url(gateway, "/")).statusCode();
+    }
+
+    @ParameterizedTest(name = "{0} {1}: {2}")
+    @CsvSource({
+        "403, invalid_grant, 401",
+        "401, invalid_grant, 401",
+        "400, invalid_request, 401",
+        "400, invalid_client, 200",
+        "401, access_denied, 200"
+    })
+    void onlyAnErrorAboutTheGrantEndsTheSession(int status, String error, int expected) {
+        issuer.logins().refreshTokens(true);
+        try (TestGateway gateway = gateway()) {
+            browser.visit(url(gateway, "/"));
+            issuer.logins().failRefreshes(status, error);
+            ahead.addAndGet(610);
+            assertThat(status(gateway)).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void aRefreshWithoutAScopeAddsNone() {
+        issuer.logins().refreshTokens(true);
+        issuer.logins().grant("openid read");
+        roles("staff");
+        try (TestGateway gateway =
+                gateway("refresh: 10m", ", scopes: [openid, read, admin]", ", forward: { X-Scope: \"{scope}\" }")) {
+            browser.visit(url(gateway, "/"));
+            backend.request();
+            ahead.addAndGet(610);
+            assertThat(status(gateway)).isEqualTo(200);
+            assertThat(issuer.logins().refreshed()).isEqualTo(1);
+            assertThat(backend.request().field("X-Scope")).contains("openid read");
+        }
+    }
+
+    @Test
+    void theNewRefreshTokenIsKeptIfTheClaimsCannotBeFetched() {
+        issuer.logins().refreshTokens(false);
+        try (TestGateway gateway = gateway()) {
+            browser.visit(url(gateway, "/"));
+            roles("guests");
+            issuer.document("/me", "busy");
+            ahead.addAndGet(610);
+            assertThat(groups(gateway)).isEqualTo("staff");
+            issuer.restore("/me");
+            ahead.addAndGet(31);
+            assertThat(groups(gateway)).isEqualTo("guests");
+        }
+    }
+
+    @Test
+    void aSessionDoesNotContinueWithoutTheGroupsThatUserInfoOmits() {
+        issuer.logins().refreshTokens(false);
+        try (TestGateway gateway = gateway()) {
+            browser.visit(url(gateway, "/"));
+            issuer.document("/me", "{\"sub\":\"ann\"}");
+            ahead.addAndGet(610);
+            assertThat(status(gateway)).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void aLateResponseOfTheIssuerIsUsed() {
+        issuer.logins().refreshTokens(true);
+        try (TestGateway gateway = gateway()) {
+            browser.visit(url(gateway, "/"));
+            roles("guests");
+            issuer.mood(TestIssuer.Mood.SILENT);
+            ahead.addAndGet(610);
+            CompletableFuture<String> waiting = CompletableFuture.supplyAsync(() -> groups(gateway), workers);
+            Await.until(() -> "the refresh", () -> issuer.asked("/token") == 2);
+            deadlines.advance(Duration.ofSeconds(3));
+            assertThat(waiting.join()).isEqualTo("staff");
+            issuer.mood(TestIssuer.Mood.WELL);
+            Await.until(() -> "the new groups", () -> groups(gateway).equals("guests"));
+            assertThat(issuer.logins().refreshed()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aBrowserThatMissedItsNewCookieGetsItLater() {
+        issuer.logins().refreshTokens(true);
+        roles("staff");
+        try (TestGateway gateway = gateway("refresh: 2m");
+                WireClient client = gateway.client()) {
+            browser.visit(url(gateway, "/"));
+            TestBrowser.Cookie old = browser.cookies().get(0);
+            ahead.addAndGet(130);
+            groups(gateway);
+            browser.replace(old.name(), old.value());
+            ahead.addAndGet(100);
+            assertThat(status(gateway)).isEqualTo(200);
+            assertThat(issuer.logins().refreshed()).isEqualTo(1);
+            ahead.addAndGet(100);
+            WireMessage response = client.get("/", "Cookie: " + old.name() + "=" + old.value() + "\r\n");
+            assertThat(response.status()).as("the new one is due as well").isEqualTo(307);
+            assertThat(response.field("Set-Cookie")).isPresent();
+        }
+    }
+
+    @Test
+    void refreshAndLogoutWorkAfterADayWithoutLogins() {
+        issuer.logins().refreshTokens(true);
+        issuer.logins().endSessions();
+        try (TestGateway gateway = gateway("idle: 3d, lifetime: 7d, refresh: 10m");
+                WireClient client = gateway.client()) {
+            browser.visit(url(gateway, "/"));
+            roles("guests");
+            ahead.addAndGet(90_000);
+            assertThat(groups(gateway)).isEqualTo("guests");
+            ahead.addAndGet(90_000);
+            assertThat(client.get("/logout").field("Location").orElse("")).startsWith(issuer.issuer() + "/end?");
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.weir.config.model.SecretRef;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.testkit.Secret;
 import io.weir.protocol.hash.Sha256;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +69,15 @@ class SessionsTest {
     private static @Nullable SessionToken open(Sessions sessions, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
         return sessions.open(Sha256.of(bytes), bytes, 0, bytes.length);
+    }
+
+    @Test
+    void readsALifetimeWithAFraction() {
+        Sessions refreshing = sessions("weir", Secret.of(1), Optional.of(Duration.ofMinutes(5)));
+        assertThat(refreshing
+                        .granted(Map.of("expires_in", new BigDecimal("299.0")), "")
+                        .accessEnd())
+                .isEqualTo(seconds.get() + 299);
     }
 
     private String begin(Sessions at) {
