@@ -1,10 +1,5 @@
 package io.weir.node.telemetry;
 
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
-import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
-
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.EnumNames;
 import io.weir.node.state.EndpointPlan;
@@ -12,7 +7,6 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.node.support.ChannelWriter;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.JsonLine.AddressFormatter;
 import io.weir.node.telemetry.JsonLine.TimestampFormatter;
@@ -24,7 +18,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.BitSet;
@@ -55,11 +48,14 @@ final class AccessLog {
 
     /** Starts the writer. The file is opened on the first line and reopened after failures. */
     static AccessLog start(NodeSettings.AccessLog settings, InstantSource clock, PeriodicWork timers) {
-
         if (settings.to() instanceof NodeSettings.Target.Syslog syslog) {
             return to(new SyslogSink(syslog, clock), settings, clock, timers);
         }
         if (settings.to() instanceof NodeSettings.Target.File file) {
+            if (file.path().equals(Path.of("/dev/stdout"))) {
+                // It cannot be opened by its name if it is a socket, as under systemd, or a pipe of another user.
+                return to(new StandardOutput(), settings, clock, timers);
+            }
             return to(
                     new RotatingFile(file.path(), settings.rotateBytes(), settings.keep(), FileChannel::write),
                     settings,
@@ -153,9 +149,7 @@ final class AccessLog {
 
         @Override
         public void write(ByteBuffer lines) throws IOException {
-            while (lines.hasRemaining()) {
-                out.write(lines);
-            }
+            PipeWrites.write(lines, out, FileChannel::write);
         }
 
         @Override
@@ -236,95 +230,6 @@ final class AccessLog {
         private void number(byte[] name, long value) {
             line.name(name);
             line.number(value);
-        }
-    }
-
-    /** A file rotated by size: {@code access.log} to {@code access.log.1}, that to {@code .2}, and so on. */
-    static final class RotatingFile implements LineSink {
-        private final Path path;
-        private final long rotateBytes;
-        private final int keep;
-        private final ChannelWriter writer;
-        private @Nullable FileChannel open;
-        private long size;
-
-        /** @param keep the number of rotated files to retain; may be 0 */
-        RotatingFile(Path path, long rotateBytes, int keep, ChannelWriter writer) {
-            this.writer = writer;
-            this.path = path;
-            this.rotateBytes = rotateBytes;
-            this.keep = keep;
-        }
-
-        @Override
-        public void write(ByteBuffer lines) throws IOException {
-            try {
-                FileChannel channel = open == null ? opened() : open;
-                while (lines.hasRemaining()) {
-                    size += writer.write(channel, lines);
-                }
-                if (size >= rotateBytes) {
-                    rotate();
-                }
-            } catch (IOException e) {
-                close();
-                throw e;
-            }
-        }
-
-        private FileChannel opened() throws IOException {
-            Path folder = path.toAbsolutePath().getParent();
-            if (folder != null) {
-                Files.createDirectories(folder);
-            }
-            FileChannel channel = FileChannel.open(path, CREATE, APPEND);
-            open = channel;
-            size = channel.size();
-            if (size > 0 && lastByte() != '\n') {
-                // A crash or a full disk left a partial line.
-                size += writer.write(channel, ByteBuffer.wrap(new byte[] {'\n'}));
-            }
-            return channel;
-        }
-
-        private int lastByte() throws IOException {
-            ByteBuffer last = ByteBuffer.allocate(1);
-            try (FileChannel reader = FileChannel.open(path, READ)) {
-                reader.read(last, size - 1);
-            }
-            return last.get(0);
-        }
-
-        private void rotate() throws IOException {
-            close();
-            if (keep == 0) {
-                Files.deleteIfExists(path);
-                return;
-            }
-            for (int i = keep - 1; i >= 1; i--) {
-                if (Files.exists(aside(i))) {
-                    Files.move(aside(i), aside(i + 1), REPLACE_EXISTING);
-                }
-            }
-            Files.move(path, aside(1), REPLACE_EXISTING);
-        }
-
-        private Path aside(int number) {
-            return path.resolveSibling(path.getFileName() + "." + number);
-        }
-
-        @Override
-        public String name() {
-            return path.toString();
-        }
-
-        @Override
-        public void close() throws IOException {
-            FileChannel channel = open;
-            open = null;
-            if (channel != null) {
-                channel.close();
-            }
         }
     }
 }

@@ -64,7 +64,9 @@ final class LineWriter implements Runnable {
 
     /** Lines lost since the start, in full rings and by a failing sink. */
     long dropped() {
-        return lost + rings.stream().mapToLong(LineRing::dropped).sum();
+        return lost
+                + sink.dropped()
+                + rings.stream().mapToLong(LineRing::dropped).sum();
     }
 
     /** Flushes and stops, waiting at most {@code millis}. */
@@ -173,7 +175,7 @@ final class LineWriter implements Runnable {
         lost += lines;
     }
 
-    private static String reason(IOException e) {
+    static String reason(IOException e) {
         return e.getClass().getSimpleName() + ": " + e.getMessage();
     }
 
@@ -278,6 +280,11 @@ final class LineWriter implements Runnable {
          * and the next call starts afresh.
          */
         void write(ByteBuffer lines) throws IOException;
+
+        /** Lines that were written, and turned out to be lost later. Any thread. */
+        default long dropped() {
+            return 0;
+        }
 
         /** The name used in log messages. */
         String name();
