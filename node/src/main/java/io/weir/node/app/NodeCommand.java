@@ -60,17 +60,28 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     NodeCommand(NodeEnvironment environment) {
-        this.environment = environment;
+        this.environment = new NodeEnvironment(environment.clock(), environment.variables(), status -> {
+            try {
+                Logging.flush();
+            } finally {
+                environment.halt().accept(status);
+            }
+        });
     }
 
     /** Returns when the node has stopped or failed to start. */
     @Override
     public Integer call() {
         Logging.use(log);
-        EssentialThreads.endProcessOnFailure();
+        EssentialThreads.endProcessOnFailure(environment.halt());
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> LoggerFactory.getLogger(NodeCommand.class)
                 .error("a task of the thread {} failed", thread.getName(), failure));
-        return run(System.err::println, NodeCommand::handleSignals);
+        return run(NodeCommand::printAfterLog, NodeCommand::handleSignals);
+    }
+
+    private static void printAfterLog(String error) {
+        Logging.flush();
+        System.err.println(error);
     }
 
     private static void handleSignals(NodeProcess node) {

@@ -1,5 +1,7 @@
 package io.weir.node.support;
 
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,13 +12,17 @@ public final class EssentialThreads {
     /** The status that the JVM also uses when the heap is exhausted. */
     private static final int EXIT_STATUS = 3;
 
-    private static volatile boolean endsProcess;
+    private static volatile @Nullable IntConsumer halt;
 
     private EssentialThreads() {}
 
-    /** Called by a process that is one node. Until then a failure is only logged and thrown. */
-    public static void endProcessOnFailure() {
-        endsProcess = true;
+    /**
+     * Called by a process that is one node. Until then a failure is only logged and thrown.
+     *
+     * @param endProcess gets the exit status
+     */
+    public static void endProcessOnFailure(IntConsumer endProcess) {
+        halt = endProcess;
     }
 
     /** Runs the whole work of the current thread. */
@@ -36,8 +42,9 @@ public final class EssentialThreads {
                     Thread.currentThread().getName(),
                     cause);
         } finally {
-            if (endsProcess) {
-                Runtime.getRuntime().halt(EXIT_STATUS);
+            IntConsumer endProcess = halt;
+            if (endProcess != null) {
+                endProcess.accept(EXIT_STATUS);
             }
         }
     }

@@ -6,12 +6,14 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.weir.config.model.EnumNames;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  * go to standard error, since the access log may use standard output.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
+    private static final int MAX_QUEUED_BYTES = 1 << 20;
+    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(2);
+
     private static volatile @Nullable Format selected;
+    private static volatile @Nullable BackgroundOutput background;
 
     public enum Format {
         /** One human-readable line per event. */
@@ -34,9 +40,30 @@ public final class Logging extends ContextAwareBase implements Configurator {
         }
     }
 
-    /** Selects the format. Has no effect after the first logger is created, or if {@code -Dlogback.configurationFile} is set. */
+    /**
+     * Selects the format of a node's log, which is written in the background. Has no effect after the first logger is created, or if
+     * {@code -Dlogback.configurationFile} is set.
+     */
     public static void use(Format format) {
         selected = format;
+    }
+
+    /** Waits up to 2 s for the log to be written. Call before {@link Runtime#halt}; an ordinary exit does it by itself. */
+    public static void flush() {
+        BackgroundOutput output = background;
+        if (output != null) {
+            output.drain(FLUSH_LIMIT);
+        }
+    }
+
+    private static OutputStream inBackground(LoggerContext loggers) {
+        BackgroundOutput output = new BackgroundOutput(System.err, MAX_QUEUED_BYTES, count -> loggers.getLogger(
+                        Logging.class)
+                .warn("{} events are missing from this log, because standard error was not read in time", count));
+        output.start();
+        background = output;
+        Runtime.getRuntime().addShutdownHook(new Thread(Logging::flush, "weir-node-log-flush"));
+        return output;
     }
 
     @Override
@@ -51,10 +78,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
         RepeatFilter repeats = new RepeatFilter();
         repeats.addLogger("org.apache.pekko");
         repeats.addLogger("io.weir.node.membership.NamesakesTrust");
-        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>();
         appender.setContext(loggers);
-        appender.setTarget("System.err");
         appender.setEncoder(encoder);
+        appender.setOutputStream(selected == null ? System.err : inBackground(loggers));
         appender.addFilter(repeats);
         appender.start();
         Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);

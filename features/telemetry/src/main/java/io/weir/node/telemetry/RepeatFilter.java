@@ -38,7 +38,7 @@ public final class RepeatFilter extends Filter<ILoggingEvent> {
 
     private synchronized boolean isDue(String key, long nowMillis) {
         Long last = logged.get(key);
-        if (last != null && nowMillis - last < PAUSE_MILLIS) {
+        if (last != null && Math.abs(nowMillis - last) < PAUSE_MILLIS) {
             return false;
         }
         logged.remove(key);

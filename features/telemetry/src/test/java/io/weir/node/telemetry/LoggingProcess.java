@@ -10,6 +10,9 @@ final class LoggingProcess {
     public static void main(String[] args) {
         Logging.use(Logging.Format.valueOf(args[0]));
         Logger weir = LoggerFactory.getLogger("io.weir.node.app.Sample");
+        for (int i = 0; i < Integer.getInteger("fillers", 0); i++) {
+            weir.info("x".repeat(1000));
+        }
         weir.info("joined \"{}\"", "the\ncluster");
         weir.debug("not said");
         LoggerFactory.getLogger("org.apache.pekko.cluster.Cluster").info("not said");

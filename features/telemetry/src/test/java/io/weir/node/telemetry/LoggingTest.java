@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,8 +66,18 @@ class LoggingTest {
         assertThat(said("JSON", "-Dlogback.configurationFile=" + own)).containsExactly("own ERROR", "own ERROR");
     }
 
-    /** What a process writes to standard error; nothing goes to standard output. */
-    private static List<String> said(String form, String... flags) throws IOException, InterruptedException {
+    @Test
+    void aProcessWhoseLogIsNotReadGoesOnAndEnds() throws Exception {
+        Process process = start("TEXT", "-Dfillers=2000");
+        try {
+            assertThat(process.waitFor(Await.MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(process.exitValue()).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static Process start(String form, String... flags) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m"));
@@ -74,7 +86,12 @@ class LoggingTest {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         builder.environment().remove("JAVA_TOOL_OPTIONS");
-        Process process = builder.start();
+        return builder.start();
+    }
+
+    /** What a process writes to standard error; nothing goes to standard output. */
+    private static List<String> said(String form, String... flags) throws IOException, InterruptedException {
+        Process process = start(form, flags);
         List<String> lines = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8)
                 .lines()
                 .toList();

@@ -31,6 +31,13 @@ class RepeatFilterTest {
     }
 
     @Test
+    void aClockThatWasSetBackSilencesNothing() {
+        filter.addLogger("org.apache.pekko");
+        assertThat(passes("org.apache.pekko.Some", "failed", 3_600_000)).isTrue();
+        assertThat(passes("org.apache.pekko.Some", "failed", 0)).isTrue();
+    }
+
+    @Test
     void othersAreNotHeldBack() {
         filter.addLogger("org.apache.pekko");
         assertThat(passes("io.weir.Some", "upstream web: 127.0.0.1:1 is down", 0))

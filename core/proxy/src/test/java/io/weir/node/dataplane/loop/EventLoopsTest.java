@@ -32,7 +32,7 @@ final class EventLoopsTest {
     /** Would exit with status 0 once its loop has ended. */
     public static final class FailingLoop implements IoHandler {
         public static void main(String[] args) {
-            EssentialThreads.endProcessOnFailure();
+            EssentialThreads.endProcessOnFailure(Runtime.getRuntime()::halt);
             EventLoops loops = new EventLoops(1, executor -> new FailingLoop());
             loops.execute(() -> {});
             loops.terminationFuture().awaitUninterruptibly();
