@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import kamon.metric.DynamicRange;
 import kamon.metric.Histogram;
 import kamon.metric.Instrument;
@@ -97,6 +98,10 @@ final class Instruments {
 
     /** The cumulative counters and histograms, and the current gauges. */
     PeriodSnapshot read() {
+        return read(tags -> tags);
+    }
+
+    private PeriodSnapshot read(UnaryOperator<TagSet> labels) {
         Instant now = clock.instant();
         // Private registries avoid the global one's threads, agent and banner.
         MetricRegistry described = new MetricRegistry(SETTINGS, new Clock.Anchored());
@@ -108,29 +113,35 @@ final class Instruments {
                 now,
                 snapshots(
                         counters,
+                        labels,
                         family -> described
                                 .counter(family.id, Option.empty(), Option.apply(family.unit), NO_UPDATES)
                                 .settings(),
                         total -> total),
                 snapshots(
                         gauges,
+                        labels,
                         family -> described
                                 .gauge(family.id, Option.empty(), Option.apply(family.unit), NO_UPDATES)
                                 .settings(),
                         value -> value),
-                snapshots(histograms, family -> histogram(described, family).settings(), buckets -> {
-                    for (int bucket = 0; bucket < buckets.length; bucket++) {
-                        if (buckets[bucket] > 0) {
-                            histogram.record(LatencyBuckets.middleMicros(bucket), buckets[bucket]);
-                        }
-                    }
-                    return registry.snapshot(true)
-                            .histograms()
-                            .head()
-                            .instruments()
-                            .head()
-                            .value();
-                }),
+                snapshots(
+                        histograms,
+                        labels,
+                        family -> histogram(described, family).settings(),
+                        buckets -> {
+                            for (int bucket = 0; bucket < buckets.length; bucket++) {
+                                if (buckets[bucket] > 0) {
+                                    histogram.record(LatencyBuckets.middleMicros(bucket), buckets[bucket]);
+                                }
+                            }
+                            return registry.snapshot(true)
+                                    .histograms()
+                                    .head()
+                                    .instruments()
+                                    .head()
+                                    .value();
+                        }),
                 seq(List.of()),
                 seq(List.of()));
     }
@@ -142,11 +153,15 @@ final class Instruments {
     }
 
     private static <S extends kamon.metric.Metric.Settings, V, R> Seq<MetricSnapshot<S, R>> snapshots(
-            Map<Family, Map<TagSet, V>> all, Function<Family, S> settings, Function<V, R> value) {
+            Map<Family, Map<TagSet, V>> all,
+            UnaryOperator<TagSet> labels,
+            Function<Family, S> settings,
+            Function<V, R> value) {
         List<MetricSnapshot<S, R>> metrics = new ArrayList<>();
         all.forEach((family, series) -> {
             List<Instrument.Snapshot<R>> values = new ArrayList<>();
-            series.forEach((tags, known) -> values.add(new Instrument.Snapshot<>(tags, value.apply(known))));
+            series.forEach(
+                    (tags, known) -> values.add(new Instrument.Snapshot<>(labels.apply(tags), value.apply(known))));
             metrics.add(new MetricSnapshot<>(family.id, family.help, settings.apply(family), seq(values)));
         });
         return seq(metrics);
@@ -158,7 +173,7 @@ final class Instruments {
 
     /** The metrics in Prometheus text format. */
     String text() {
-        PeriodSnapshot now = read();
+        PeriodSnapshot now = read(Instruments::withoutQuotes);
         return new ScrapeDataBuilder(FORM, TagSet.Empty())
                 .appendCounters(now.counters())
                 .appendGauges(now.gauges())
@@ -173,18 +188,23 @@ final class Instruments {
         return found < 0 ? -found - 1 : found;
     }
 
-    /** The labels with their original texts. */
+    /** The labels by name. */
     static Map<String, String> labels(TagSet tags) {
         Map<String, String> labels = new HashMap<>();
         for (Tag tag : CollectionConverters.asJava(tags.all())) {
-            labels.put(tag.key(), Tag.unwrapValue(tag).toString().replace(QUOTE, "\""));
+            labels.put(tag.key(), Tag.unwrapValue(tag).toString());
         }
         return labels;
     }
 
-    /** The label value for any printable text. */
-    static String label(String text) {
-        return text.replace("\"", QUOTE);
+    private static TagSet withoutQuotes(TagSet tags) {
+        TagSet changed = tags;
+        for (Tag tag : CollectionConverters.asJava(tags.all())) {
+            if (Tag.unwrapValue(tag) instanceof String value && value.contains("\"")) {
+                changed = changed.withTag(tag.key(), value.replace("\"", QUOTE));
+            }
+        }
+        return changed;
     }
 
     /** Metrics that are sampled at scrape time. */

@@ -105,7 +105,7 @@ final class SeriesCounters {
                 .toArray();
         TagSet named = TagSet.Empty();
         for (int i = 0; i < values.size(); i++) {
-            named = named.withTag(series.tags[i], Instruments.label(values.get(i)));
+            named = named.withTag(series.tags[i], values.get(i));
         }
         tags = named;
         counts = new PaddedCounters(SIZES[series.ordinal()]);

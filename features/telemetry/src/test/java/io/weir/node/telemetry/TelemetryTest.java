@@ -12,6 +12,7 @@ import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,13 @@ class TelemetryTest {
                 "weir_request_duration_seconds_bucket{le=\"0.001\",route=\"orders\"} 0.0",
                 "weir_request_duration_seconds_bucket{le=\"0.0025\",route=\"orders\"} 3.0",
                 "weir_request_duration_seconds_count{route=\"orders\"} 3.0");
+    }
+
+    @Test
+    void labelsOfAllSourcesAreEscaped() {
+        telemetry.gauges("weir.sizes", "Sizes", "source", () -> Map.of("file:a\"b\\c", 1.0));
+        telemetry.counters("weir.reads", "Reads", "source", () -> Map.of("\"", 2L));
+        assertShows("weir_sizes{source=\"file:a\\\"b\\\\c\"} 1.0", "weir_reads_total{source=\"\\\"\"} 2.0");
     }
 
     @Test
