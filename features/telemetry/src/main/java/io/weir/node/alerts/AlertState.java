@@ -149,14 +149,43 @@ record AlertState(Level level, long since, List<Delivery> deliveries, List<Firin
         });
     }
 
-    AlertState withReceiversOf(Alert rule) {
+    /**
+     * Notices name their receivers by position, so they follow them when the list changes.
+     *
+     * @param earlier the receivers that the positions refer to; empty if unknown
+     */
+    AlertState withReceiversOf(Alert rule, List<Alert.Receiver> earlier) {
         return changePending(delivery -> {
             Notice notice = delivery.notice();
-            return notice.receiver() < rule.to().size()
-                            && rule.to().get(notice.receiver()).kind().equals(notice.kind())
-                    ? delivery
-                    : new Delivery(notice, Status.FAILED, delivery.attempts(), 0, "the receiver was removed");
+            int position = position(notice, earlier, rule.to());
+            return position < 0
+                    ? new Delivery(notice, Status.FAILED, delivery.attempts(), 0, "the receiver was removed")
+                    : new Delivery(
+                            new Notice(
+                                    notice.id(),
+                                    notice.time(),
+                                    notice.event(),
+                                    notice.value(),
+                                    position,
+                                    notice.kind()),
+                            Status.PENDING,
+                            delivery.attempts(),
+                            delivery.due(),
+                            delivery.error());
         });
+    }
+
+    /** A new receiver of the same kind in the same place counts as a correction of the old one. Returns -1 if there is none. */
+    private static int position(Notice notice, List<Alert.Receiver> earlier, List<Alert.Receiver> current) {
+        int old = notice.receiver();
+        boolean changed = old < earlier.size() && !earlier.equals(current);
+        if (changed && current.contains(earlier.get(old))) {
+            return current.indexOf(earlier.get(old));
+        }
+        boolean stays = old < current.size()
+                && current.get(old).kind().equals(notice.kind())
+                && !(changed && earlier.contains(current.get(old)));
+        return stays ? old : -1;
     }
 
     /** At most one for each receiver, so that "resolved" never overtakes "firing". */

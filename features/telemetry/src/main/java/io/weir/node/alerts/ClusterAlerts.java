@@ -90,6 +90,10 @@ public final class ClusterAlerts implements AutoCloseable {
     private Optional<Election.Term> term = Optional.empty();
 
     private boolean decides;
+
+    /** By rule: the receivers that the stored notices refer to, while this node decides. Confined to the worker. */
+    private final Map<String, List<Alert.Receiver>> receivers = new HashMap<>();
+
     private volatile boolean started;
 
     /** Replies to other nodes at once; periodic work begins with {@link #start}. */
@@ -163,6 +167,7 @@ public final class ClusterAlerts implements AutoCloseable {
                 decide(live.alerts(), true);
             } else {
                 values.clear();
+                receivers.clear();
             }
         }
         if (started) {
@@ -219,7 +224,7 @@ public final class ClusterAlerts implements AutoCloseable {
         alerts.forEach(rule -> observed.put(
                 rule,
                 observe(rule, known.getOrDefault(rule.name(), AlertState.initial(clock.millis())))
-                        .withReceiversOf(rule)));
+                        .withReceiversOf(rule, receivers.getOrDefault(rule.name(), List.of()))));
         long now = clock.millis();
         Map<String, AlertState> next = new HashMap<>();
         Map<Notice, Alert> claimed = new LinkedHashMap<>();
@@ -232,7 +237,9 @@ public final class ClusterAlerts implements AutoCloseable {
         });
         values.keySet().retainAll(next.keySet());
         boolean unchanged = next.equals(known);
-        if (!unchanged && writes && store(before, next)) {
+        if (unchanged || writes && store(before, next)) {
+            receivers.clear();
+            alerts.forEach(rule -> receivers.put(rule.name(), rule.to()));
             claimed.forEach(this::send);
         }
         return unchanged;

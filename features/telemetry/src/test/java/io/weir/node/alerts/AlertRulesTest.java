@@ -222,6 +222,26 @@ class AlertRulesTest {
                 .doesNotContain("s3cret");
     }
 
+    @ParameterizedTest
+    @CsvSource({"A B, 0 1", "B A, 1 0", "B, - 0", "A, 0 -", "C B, 0 1", "C A B, 1 2"})
+    void unsentNotificationsFollowTheirReceivers(String receivers, String positions) {
+        Alert before = withWebhooks("A B");
+        AlertState state = AlertState.initial(0)
+                .observe(before, new AlertSignals.Reading(true, ""), 0)
+                .withReceiversOf(withWebhooks(receivers), before.to());
+        assertThat(state.deliveries())
+                .map(one -> one.status() == AlertState.Status.PENDING
+                        ? Integer.toString(one.notice().receiver())
+                        : "-")
+                .containsExactly(positions.split(" "));
+    }
+
+    private static Alert withWebhooks(String names) {
+        return TestErrors.rule(
+                "errors(*) > 1",
+                "[" + names.replaceAll("\\w", "{ webhook: \"env:$0\" }").replace("} {", "}, {") + "]");
+    }
+
     @Test
     void aNewRuleWaitsForItsWindowBeforeItReportsMissingTraffic() {
         Alert silent = TestErrors.rule("requests(orders) < 1 over 10m", "[]");
