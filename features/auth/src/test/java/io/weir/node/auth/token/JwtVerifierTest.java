@@ -328,6 +328,15 @@ class JwtVerifierTest {
     }
 
     @Test
+    void theTenthKeyIsStillTried() {
+        Stream<Map<String, Object>> others =
+                Stream.generate(() -> TestKey.of("ES256", "other").jwk()).limit(9);
+        KeySet keys = jwks(Stream.concat(others, Stream.of(EC.jwk())).toArray(Map<?, ?>[]::new));
+        String nameless = EC.signParts("{\"alg\":\"ES256\"}", JSONObjectUtils.toJSONString(claims()));
+        assertThat(verify(verifier(keys, joe()), nameless)).isInstanceOf(Outcome.Good.class);
+    }
+
+    @Test
     void aKeyThatTheIssuerWithdrawsTakesItsTokensWithIt() {
         KeySet[] now = {jwks(EC.jwk(), RSA.jwk())};
         IssuerKeys keys = new IssuerKeys() {
