@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -105,6 +106,19 @@ final class Http2ProbesTest {
                 .containsEntry("content-type", "application/grpc")
                 .containsEntry("te", "trailers");
         assertThat(frames.request().body()).isEqualTo("\0\0\0\0\u000e\n\fdemo.Greeter");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15, ''", "17, the response head is larger than 64 KiB"})
+    void aHeadMayBeAsLargeAsForRequests(int headers, String reason) {
+        List<String> fields = new ArrayList<>(List.of(":status", "200"));
+        for (int i = 0; i < headers; i++) {
+            fields.addAll(List.of("x-large", "a".repeat(4000)));
+        }
+        FrameBackend frames = FrameBackend.answering(
+                request -> request.wire().headers(request.stream(), true, fields.toArray(String[]::new)));
+
+        assertThat(probe(frames::play, PAGE)).isEqualTo(new Probes.Result(reason.isEmpty(), reason));
     }
 
     @Test

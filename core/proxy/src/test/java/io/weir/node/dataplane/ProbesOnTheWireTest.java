@@ -89,16 +89,24 @@ final class ProbesOnTheWireTest {
         204 No Content~~                                                 | the body lacks the expected text
         200 OK~~PADready                                                 | the first 64 KiB of the body lack the expected text
         200 OK~Content-Length: 9~~rea                                    | connection closed
-        200 OK~Transfer-Encoding: chunked~~ready                         | the response is not HTTP
+        200 OK~Transfer-Encoding: chunked~~ready                         | the chunks of the body are malformed
+        200 OK~X: LARGE~~ready                                           | ''
+        103 Early Hints~X: LARGE~~HTTP/1.1 200 OK~X: LARGE~~ready        | ''
+        200 OK~X: LARGELARGE~~ready                                      | the response head is larger than 64 KiB
+        200 OK~Content-Length: 5~Content-Length: 6~~ready                | the response is invalid: Content-Length must be one number
+        103 Early Hints~~HTTP/1.1 503 No~~ready                          | status 503
         503 No~~ready                                                    | status 503
         """)
     void requiresTheTextInTheBody(String response, String reason) {
-        String bytes = "HTTP/1.1 " + response.replace("~", "\r\n").replace("PAD", " ".repeat(65_532));
+        String bytes = "HTTP/1.1 "
+                + response.replace("~", "\r\n")
+                        .replace("LARGE", "a".repeat(60_000))
+                        .replace("PAD", " ".repeat(65_532));
         try (TestBackend backend = TestBackend.playing(connection -> {
             connection.request();
             connection.write(bytes);
         })) {
-            assertThat(probe(backend.address(), "", "path: /, body: ready"))
+            assertThat(probe(backend.address(), "", "path: /, status: 100-399, body: ready"))
                     .isEqualTo(new Probes.Result(reason.isEmpty(), reason));
         }
     }

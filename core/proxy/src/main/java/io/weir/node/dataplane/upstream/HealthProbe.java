@@ -20,9 +20,12 @@ import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Probes;
+import io.weir.protocol.http.HeadFault;
 import io.weir.protocol.http.ParsedResponse;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One health probe over a dedicated connection (the {@code Probes} port). Confined to its loop. */
 public final class HealthProbe extends ChannelInboundHandlerAdapter {
-    private static final int MAX_HEAD_LENGTH = 16 * 1024;
+    static final String HEAD_TOO_LARGE = "the response head is larger than " + HeadScratch.MAX_LENGTH / 1024 + " KiB";
+
+    private static final int USUAL_HEAD_LENGTH = 4096;
     private static final String NAME = "prober";
 
     /** Servers may require a length for these (RFC 9110 §8.6). */
@@ -43,7 +48,6 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     private final Health.Active settings;
     private final Consumer<Probes.Result> then;
     private final Map<String, String> headers;
-    private final byte[] response = new byte[MAX_HEAD_LENGTH];
     private final BodyReader framing = new BodyReader();
     private final ParsedResponse head = new ParsedResponse();
     private final TimerEntry clock = new TimerEntry() {
@@ -52,6 +56,7 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
             onTimeout();
         }
     };
+    private byte[] response = new byte[USUAL_HEAD_LENGTH];
     private int length;
     private boolean done;
     private @Nullable Channel channel;
@@ -140,6 +145,12 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     }
 
     private static String reason(Throwable cause) {
+        if (TlsFailure.isTls(cause)) { // with TLS 1.3, a server rejects a client certificate after the handshake
+            return "TLS: " + TlsFailure.reason(cause);
+        }
+        if (cause instanceof NoRouteToHostException) {
+            return "no route to the host";
+        }
         return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)
                 ? "connection refused"
                 : "connection failed";
@@ -189,7 +200,7 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
-            if (!done && body == null) {
+            while (!done && body == null && in.isReadable()) {
                 readHead(in);
             }
             if (!done && body != null) {
@@ -200,29 +211,52 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Leaves in {@code in} what follows the head. */
+    /** Consumes bytes up to the end of one head, which may be as large as in a response to a request. */
     private void readHead(ByteBuf in) {
+        if (length == response.length) {
+            response = Arrays.copyOf(response, Math.min(2 * length, HeadScratch.MAX_LENGTH));
+        }
         int count = Math.min(in.readableBytes(), response.length - length);
         in.getBytes(in.readerIndex(), response, length, count);
         int end = head.parseLenient(response, length + count);
-        if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length + count == response.length) {
-            finish(false, "the response is not HTTP");
+        if (end == ParsedResponse.BAD) {
+            finish(false, reason(head.fault()));
         } else if (end == ParsedResponse.MORE) {
+            in.skipBytes(count);
             length += count;
-        } else if (settings.probe() instanceof Health.Probe.Http http) {
+            if (length == HeadScratch.MAX_LENGTH) {
+                finish(false, HEAD_TOO_LARGE);
+            }
+        } else {
             in.skipBytes(end - length);
             length = 0;
-            int status = head.status();
-            if (status < 200 && status != 101 && status < http.statusFrom()) {
-                readHead(in); // an interim response
-            } else if (status < http.statusFrom() || status > http.statusTo()) {
-                finish(false, "status " + status);
-            } else if (http.body().isEmpty()) {
-                finish(true, "");
-            } else {
-                framing.beginResponse(head.headers(), status == 204 || status == 304);
-                body = new ProbeBody(http.body(), this::finish);
+            if (settings.probe() instanceof Health.Probe.Http http) {
+                judge(head.status(), http);
             }
+        }
+    }
+
+    private static String reason(@Nullable HeadFault fault) {
+        if (fault == null || fault == HeadFault.BAD_STATUS_LINE) {
+            return "the response is not HTTP";
+        }
+        return fault == HeadFault.TOO_MANY_FIELDS
+                ? "the response has too many headers"
+                : "the response is invalid: " + fault.problem().detail();
+    }
+
+    private void judge(int status, Health.Probe.Http http) {
+        // An interim response decides only if the probe accepts no final one.
+        if (status < 200 && status != 101 && (status < http.statusFrom() || http.statusTo() >= 200)) {
+            return;
+        }
+        if (status < http.statusFrom() || status > http.statusTo()) {
+            finish(false, "status " + status);
+        } else if (http.body().isEmpty()) {
+            finish(true, "");
+        } else {
+            framing.beginResponse(head.headers(), status == 204 || status == 304);
+            body = new ProbeBody(http.body(), this::finish);
         }
     }
 
@@ -234,7 +268,7 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
         search.add(chunked ? chunks : in.slice(start, in.readerIndex() - start), framing.ended());
         chunks.release();
         if (framing.isMalformed()) {
-            finish(false, "the response is not HTTP");
+            finish(false, "the chunks of the body are malformed");
         }
     }
 
@@ -248,7 +282,7 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        finish(false, "connection failed");
+        finish(false, reason(cause));
     }
 
     private void onTimeout() {

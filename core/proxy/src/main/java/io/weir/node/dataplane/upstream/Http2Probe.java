@@ -62,6 +62,7 @@ final class Http2Probe extends Http2FrameAdapter {
         HandlerBuilder(Http2Probe probe) {
             this.probe = probe;
             server(false);
+            initialSettings(Http2UpstreamCodec.settings());
             frameListener(probe);
             decoupleCloseAndGoAway(true);
         }
@@ -74,7 +75,7 @@ final class Http2Probe extends Http2FrameAdapter {
         @Override
         protected Http2ConnectionHandler build(
                 Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-            return new Handler(decoder, encoder, settings.pushEnabled(false), probe);
+            return new Handler(decoder, encoder, settings, probe);
         }
     }
 
@@ -103,14 +104,21 @@ final class Http2Probe extends Http2FrameAdapter {
                 boolean outbound,
                 Throwable cause,
                 Http2Exception.StreamException error) {
-            probe.then.onResult(false, "the response is not HTTP/2");
+            probe.then.onResult(false, reason(cause));
         }
 
         @Override
         protected void onConnectionError(
                 ChannelHandlerContext context, boolean outbound, Throwable cause, @Nullable Http2Exception error) {
-            probe.then.onResult(false, "the response is not HTTP/2");
+            probe.then.onResult(false, reason(cause));
         }
+    }
+
+    /** Netty has no type for a header list that is too large to skip, so the message decides. */
+    private static String reason(Throwable cause) {
+        return String.valueOf(cause.getMessage()).startsWith("Header size exceeded")
+                ? HealthProbe.HEAD_TOO_LARGE
+                : "the response is not HTTP/2";
     }
 
     /** Sends the request after the preface. */
