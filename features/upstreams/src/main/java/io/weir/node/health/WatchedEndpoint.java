@@ -76,6 +76,16 @@ final class WatchedEndpoint {
             history = ProbeHistory.UNKNOWN;
             ejected = false;
         }
+        if (!newSettings.active().equals(settings.active())) {
+            nextProbeNanos = nowNanos; // the former interval may be long
+        }
+        if (newSettings.active().isEmpty()) {
+            stopProbing();
+        }
+        Health.Passive passive = newSettings.passive();
+        ejected &= passive.consecutiveFailures() > 0;
+        ejectedUntilNanos +=
+                passive.ejection().minus(settings.passive().ejection()).toNanos();
         plan = newPlan;
         settings = newSettings;
     }

@@ -180,6 +180,32 @@ class ClusterHealthTest {
         assertThat(endpoint.isEjected()).isFalse();
     }
 
+    @Test
+    void aChangeAppliesToTheProbeThatIsDueAndToAnEjection() {
+        var plan = TestUpstream.weights(1).plan().endpoints()[0];
+        WatchedEndpoint endpoint = new WatchedEndpoint(plan, health(Duration.ofHours(1), 5), 0);
+        endpoint.eject(0);
+        endpoint.beginProbe(0);
+        endpoint.probed(false, "refused");
+        endpoint.replace(plan, health(Duration.ofHours(1), 5), 1);
+        assertThat(endpoint.beginProbe(1)).isFalse();
+
+        endpoint.replace(plan, health(Duration.ofNanos(10), 5), 2);
+        assertThat(endpoint.beginProbe(2)).isTrue();
+        assertThat(endpoint.ejectionIsOver(9)).isFalse();
+        assertThat(endpoint.ejectionIsOver(10)).isTrue();
+
+        endpoint.replace(plan, health(Duration.ofHours(1), 0), 3);
+        assertThat(endpoint.isEjected()).isFalse();
+    }
+
+    private static Health health(Duration time, int failures) {
+        return new Health(
+                Optional.of(new Health.Active(new Health.Probe.Tcp(), time, time, 1, 1, 1, Health.Target.TRAFFIC)),
+                new Health.Passive(failures, time),
+                50);
+    }
+
     private static String manyId(int index) {
         return "backend-%05d.shop.internal.example:8080".formatted(index);
     }
