@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,6 +78,9 @@ public final class ClusterDns implements HostResolver {
     private static final class Followed {
         final AtomicBoolean running = new AtomicBoolean();
         final CompletableFuture<Void> first = new CompletableFuture<>();
+        /** Only the running look-up uses it. */
+        final Map<String, DnsClient.Target> targets = new HashMap<>();
+
         volatile long dueNanos;
         volatile long wantedNanos;
         volatile @Nullable LastLookup last;
@@ -250,7 +254,7 @@ public final class ClusterDns implements HostResolver {
         String error = "";
         boolean empty = false;
         try {
-            DnsClient.Result result = client.lookUp(name);
+            DnsClient.Result result = client.lookUp(name, state.targets);
             found = result.addresses();
             ttlNanos = TimeUnit.SECONDS.toNanos(result.ttlSeconds());
         } catch (IOException | RuntimeException e) {

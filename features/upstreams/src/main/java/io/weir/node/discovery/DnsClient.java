@@ -14,12 +14,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.Cache;
@@ -29,17 +33,32 @@ import org.xbill.DNS.Type;
 
 /** Looks a name up: in the hosts file, then in DNS. Blocks; thread-safe. */
 final class DnsClient {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsClient.class);
     private static final String SRV = "srv:";
+    /** Each takes seconds, and more of them point to a server that has failed altogether. */
+    private static final int MAX_TIMED_OUT_TARGETS = 2;
 
     private final List<HostPort> servers;
     private final Optional<Path> javaHosts;
+    private final Path resolvConf;
     private @Nullable DnsServers resolver;
+    /** The text of {@link #resolvConf} when the resolver was made. */
+    private String resolvConfText = "";
+
+    /** A target of an SRV record, with the addresses of its last successful look-up. */
+    record Target(List<Address> addresses, boolean failing) {}
 
     /** @param addresses not empty */
     record Result(List<Address> addresses, long ttlSeconds) {}
 
     /** @param javaHosts {@code jdk.net.hosts.file}. As in the JDK, it replaces the system's hosts file and the system's servers */
     DnsClient(List<HostPort> servers, Optional<Path> javaHosts) {
+        this(servers, javaHosts, Path.of("/etc/resolv.conf"));
+    }
+
+    /** @param resolvConf the system's settings are read again when this file changes */
+    DnsClient(List<HostPort> servers, Optional<Path> javaHosts, Path resolvConf) {
+        this.resolvConf = resolvConf;
         this.servers = servers;
         this.javaHosts = javaHosts;
     }
@@ -49,28 +68,64 @@ final class DnsClient {
      * @throws IOException if that is not known, with a reason for the log
      */
     Result lookUp(String name) throws IOException {
-        Cache reply = new Cache(); // holds the addresses that come with SRV records
-        return name.startsWith(SRV) ? services(name.substring(SRV.length()), reply) : host(name, reply);
+        return lookUp(name, new HashMap<>());
     }
 
-    private Result services(String name, Cache reply) throws IOException {
+    /** @param targets what the earlier look-ups of this name have found; it is updated */
+    Result lookUp(String name, Map<String, Target> targets) throws IOException {
+        Cache reply = new Cache(); // holds the addresses that come with SRV records
+        return name.startsWith(SRV) ? services(name.substring(SRV.length()), targets, reply) : host(name, reply);
+    }
+
+    /** A target whose look-up fails keeps its last addresses, and does not hold back the changes of the others. */
+    private Result services(String name, Map<String, Target> targets, Cache reply) throws IOException {
         List<Address> addresses = new ArrayList<>();
+        Map<String, Target> next = new HashMap<>();
         long ttl = Long.MAX_VALUE;
-        for (var record : query(name, Type.SRV, reply)) {
-            if (record instanceof SRVRecord srv
-                    && srv.getPort() > 0
-                    && srv.getTarget().labels() > 1) {
+        IOException failure = null;
+        int timeouts = 0;
+        for (var record : resolver().query(name, Type.SRV, reply)) {
+            if (!(record instanceof SRVRecord srv)
+                    || srv.getPort() == 0
+                    || srv.getTarget().labels() <= 1) {
+                continue;
+            }
+            String host = srv.getTarget().canonicalize().toString();
+            Target target = next.get(host);
+            if (target == null) {
                 try {
-                    Result target = host(srv.getTarget().toString(), reply);
-                    ttl = Math.min(ttl, Math.min(srv.getTTL(), target.ttlSeconds));
-                    target.addresses.forEach(one ->
-                            addresses.add(new Address(one.ip(), srv.getPort(), srv.getWeight(), srv.getPriority())));
+                    Result found = host(host, reply);
+                    ttl = Math.min(ttl, Math.min(srv.getTTL(), found.ttlSeconds));
+                    target = new Target(found.addresses, false);
                 } catch (UnknownHostException gone) {
                     ttl = 0;
+                    target = new Target(List.of(), false);
+                } catch (IOException e) {
+                    if (!(e instanceof DnsServers.ServerFailure) && ++timeouts > MAX_TIMED_OUT_TARGETS) {
+                        throw e;
+                    }
+                    failure = e;
+                    ttl = Math.min(ttl, srv.getTTL());
+                    target = failed(host, name, targets.get(host), e);
                 }
+                next.put(host, target);
             }
+            target.addresses.forEach(
+                    one -> addresses.add(new Address(one.ip(), srv.getPort(), srv.getWeight(), srv.getPriority())));
+        }
+        targets.clear();
+        targets.putAll(next);
+        if (failure != null && next.values().stream().allMatch(one -> one.failing || one.addresses.isEmpty())) {
+            throw failure;
         }
         return result(addresses, ttl);
+    }
+
+    private static Target failed(String host, String service, @Nullable Target before, IOException failure) {
+        if (before == null || !before.failing) {
+            LOG.warn("the target {} of {} cannot be resolved ({})", host, service, failure.getMessage());
+        }
+        return new Target(before == null ? List.of() : before.addresses, true);
     }
 
     private Result host(String name, Cache reply) throws IOException {
@@ -80,16 +135,13 @@ final class DnsClient {
         }
         long ttl = Long.MAX_VALUE;
         IOException failure = null;
-        for (int type : new int[] {Type.A, Type.AAAA}) {
-            try {
-                for (var record : query(name, type, reply)) {
-                    found.add(record instanceof ARecord v4 ? v4.getAddress() : ((AAAARecord) record).getAddress());
-                    ttl = Math.min(ttl, record.getTTL());
-                }
-            } catch (IOException e) {
-                failure = type == Type.A ? e : null; // some servers fail for AAAA alone
-                break;
+        try {
+            for (var record : resolver().addresses(name, reply)) {
+                found.add(record instanceof ARecord v4 ? v4.getAddress() : ((AAAARecord) record).getAddress());
+                ttl = Math.min(ttl, record.getTTL());
             }
+        } catch (IOException e) {
+            failure = e;
         }
         if (found.isEmpty() && servers.isEmpty()) {
             try {
@@ -112,13 +164,12 @@ final class DnsClient {
         return new Result(addresses, ttl);
     }
 
-    private List<org.xbill.DNS.Record> query(String name, int type, Cache reply) throws IOException {
-        return resolver().query(name, type, reply);
-    }
-
-    /** Made when it is first needed: most configurations have no names. */
-    private synchronized DnsServers resolver() {
-        if (resolver == null) {
+    /** Made when it is first needed: most configurations have no names. DHCP and VPN clients rewrite the settings. */
+    private synchronized DnsServers resolver() throws IOException {
+        String text = read(resolvConf);
+        if (resolver == null || !text.equals(resolvConfText)) {
+            resolvConfText = text;
+            ResolverConfig.refresh();
             ResolverConfig system = ResolverConfig.getCurrentConfig();
             resolver = new DnsServers(
                     servers.isEmpty()
@@ -132,11 +183,15 @@ final class DnsClient {
         return resolver;
     }
 
+    private static String read(Path file) throws IOException {
+        return Files.isReadable(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+    }
+
     /** The library's parser returns only one address of a name. */
     private List<InetAddress> inHostsFile(String name) throws IOException {
         Path file = javaHosts.orElse(Path.of("/etc/hosts"));
         List<InetAddress> found = new ArrayList<>();
-        String text = Files.isReadable(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        String text = read(file);
         for (String line : ConfigText.stripBom(text)
                 .toLowerCase(Locale.ROOT)
                 .lines()

@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.xbill.DNS.Cache;
 import org.xbill.DNS.Credibility;
+import org.xbill.DNS.Flags;
 import org.xbill.DNS.Lookup;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.NameTooLongException;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
 
 /**
  * Sends queries as the resolvers of C libraries do. The DNS library alone would end the search at a name that has only other
@@ -36,7 +39,7 @@ final class DnsServers {
     }
 
     /** A server has replied, but without a result. */
-    private static final class ServerFailure extends IOException {
+    static final class ServerFailure extends IOException {
         private static final long serialVersionUID = 1L;
 
         ServerFailure(String message) {
@@ -55,6 +58,35 @@ final class DnsServers {
                 }
             } catch (ServerFailure e) {
                 failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return List.of();
+    }
+
+    /**
+     * The A and AAAA records of the first name of the search that has any. In a later domain, the name is that of another host.
+     * Empty only if the servers have replied that there is no such record.
+     */
+    List<org.xbill.DNS.Record> addresses(String name, Cache cache) throws IOException {
+        IOException failure = null;
+        for (Name candidate : candidates(Name.fromString(name))) {
+            List<org.xbill.DNS.Record> records;
+            try {
+                records = new ArrayList<>(ask(candidate, Type.A, cache));
+            } catch (ServerFailure e) {
+                failure = e;
+                continue;
+            }
+            try {
+                records.addAll(ask(candidate, Type.AAAA, cache));
+            } catch (IOException e) {
+                failure = e; // some servers fail for AAAA alone, so the A records count
+            }
+            if (!records.isEmpty()) {
+                return records;
             }
         }
         if (failure != null) {
@@ -92,12 +124,12 @@ final class DnsServers {
             lookup.setHostsFileParser(null);
             lookup.setCredibility(Credibility.ADDITIONAL);
             var records = lookup.run();
-            if (lookup.getResult() != Lookup.TRY_AGAIN && lookup.getResult() != Lookup.UNRECOVERABLE) {
+            if (!server.lame && lookup.getResult() != Lookup.TRY_AGAIN && lookup.getResult() != Lookup.UNRECOVERABLE) {
                 preferred = index;
                 return records == null ? List.of() : List.of(records);
             }
             replied |= server.replied;
-            error = lookup.getErrorString();
+            error = server.lame ? "the server is neither recursive nor authoritative" : lookup.getErrorString();
         }
         throw replied ? new ServerFailure("DNS failed: " + error) : new IOException("DNS failed: " + error);
     }
@@ -107,6 +139,8 @@ final class DnsServers {
         private static final int SIZE_WITHOUT_EDNS = 512;
 
         boolean replied;
+        /** It has sent an empty reply, but cannot know whether there are records. */
+        boolean lame;
 
         Server(InetSocketAddress address) {
             super(address);
@@ -117,6 +151,11 @@ final class DnsServers {
         public Message send(Message query) throws IOException {
             Message reply = super.send(query);
             replied = true;
+            if (reply.getRcode() == Rcode.FORMERR && reply.getOPT() == null) { // RFC 6891 §7
+                setEDNS(null);
+                reply = super.send(query);
+            }
+            lame = isLame(reply);
             if (!mayBeCut(reply)) {
                 return reply;
             }
@@ -129,6 +168,14 @@ final class DnsServers {
             } finally {
                 setTCP(false);
             }
+        }
+
+        private static boolean isLame(Message reply) {
+            return reply.getRcode() == Rcode.NOERROR
+                    && !reply.getHeader().getFlag(Flags.AA)
+                    && !reply.getHeader().getFlag(Flags.RA)
+                    && reply.getSection(Section.ANSWER).isEmpty()
+                    && reply.getSection(Section.AUTHORITY).isEmpty();
         }
 
         /** Consul leaves out records without setting the truncation flag. It measures the reply before names are compressed. */

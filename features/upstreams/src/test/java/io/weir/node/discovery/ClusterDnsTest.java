@@ -26,9 +26,12 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -36,7 +39,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Cache;
+import org.xbill.DNS.Flags;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.ResolverConfig;
+import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 @Tag("cluster")
@@ -284,6 +291,112 @@ class ClusterDnsTest {
                     .hasSize(1);
             assertThat(servers.query("a", Type.A, new Cache())).hasSize(1);
             assertThat(servers.query("a.", Type.A, new Cache())).isEmpty();
+        }
+    }
+
+    @Test
+    void bothFamiliesComeFromTheSameSearchDomain() throws IOException {
+        try (TestDns server = new TestDns()) {
+            server.serve("a.one. 1 A 127.0.0.2", "a.two. 1 AAAA ::1", "b.one. 1 AAAA ::1", "b.two. 1 A 127.0.0.2");
+            DnsServers servers = new DnsServers(
+                    List.of(new InetSocketAddress("127.0.0.1", server.address().port())),
+                    List.of(Name.fromString("one."), Name.fromString("two.")),
+                    1);
+
+            for (String name : List.of("a", "b")) {
+                assertThat(servers.addresses(name, new Cache()))
+                        .extracting(record -> record.getName().toString())
+                        .containsExactly(name + ".one.");
+            }
+        }
+    }
+
+    private static void failFor(TestDns server, Predicate<org.xbill.DNS.Record> question) {
+        server.edit((query, reply) -> {
+            if (question.test(query.getQuestion())) {
+                reply.removeAllRecords(Section.ANSWER);
+                reply.getHeader().setRcode(Rcode.SERVFAIL);
+            }
+        });
+    }
+
+    @Test
+    void aFailureForAaaaCountsOnlyWithoutOtherAddresses() throws IOException {
+        try (TestDns server = new TestDns()) {
+            server.serve("four.test. 1 A 127.0.0.2", "six.test. 1 AAAA ::1");
+            failFor(server, question -> question.getType() == Type.AAAA);
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+
+            assertThat(client.lookUp("four.test").addresses()).hasSize(1);
+            assertThatThrownBy(() -> client.lookUp("six.test")).hasMessageContaining("SERVFAIL");
+        }
+    }
+
+    @Test
+    void aFailingTargetKeepsItsAddressesWhileTheOthersChange() throws IOException {
+        try (TestDns server = new TestDns()) {
+            String a = "_a._tcp.test. 1 SRV 0 1 80 a.test.";
+            String b = "_a._tcp.test. 1 SRV 0 1 80 b.test.";
+            server.serve(a, b, "a.test. 1 A 127.0.0.2", "b.test. 1 A 127.0.0.3");
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+            Map<String, DnsClient.Target> targets = new HashMap<>();
+            client.lookUp("srv:_a._tcp.test", targets);
+
+            server.serve(a, b, "a.test. 1 A 127.0.0.4");
+            failFor(server, question -> question.getName().toString().equals("b.test."));
+            assertThat(client.lookUp("srv:_a._tcp.test", targets).addresses())
+                    .extracting(Address::ip)
+                    .containsExactlyInAnyOrder("127.0.0.4", "127.0.0.3");
+            assertThat(client.lookUp("srv:_a._tcp.test").addresses())
+                    .extracting(Address::ip)
+                    .containsExactly("127.0.0.4");
+
+            failFor(server, question -> question.getType() != Type.SRV);
+            assertThatThrownBy(() -> client.lookUp("srv:_a._tcp.test", targets)).hasMessageContaining("SERVFAIL");
+        }
+    }
+
+    @Test
+    void skipsALameServerAndRepeatsAQueryWithoutEdns() throws IOException {
+        try (TestDns lame = new TestDns();
+                TestDns old = new TestDns()) {
+            lame.edit((query, reply) -> {
+                reply.getHeader().setRcode(Rcode.NOERROR);
+                reply.getHeader().unsetFlag(Flags.RA);
+            });
+            old.serve("app.test. 1 A 127.0.0.2");
+            old.edit((query, reply) -> {
+                if (query.getOPT() != null) {
+                    reply.removeAllRecords(Section.ANSWER);
+                    reply.getHeader().setRcode(Rcode.FORMERR);
+                }
+            });
+            DnsClient client = new DnsClient(List.of(lame.address(), old.address()), Optional.empty());
+
+            assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+        }
+    }
+
+    /** The library reads its property at the same moments as the system's file. */
+    @Test
+    void readsTheSettingsOfTheSystemAgainWhenTheirFileChanges() throws IOException {
+        Path file = folder.resolve("resolv.conf");
+        DnsClient client = new DnsClient(List.of(), Optional.empty(), file);
+        try (TestDns first = new TestDns();
+                TestDns second = new TestDns()) {
+            for (TestDns server : List.of(first, second)) {
+                int port = server.address().port();
+                server.serve("_a._tcp.test. 1 SRV 0 1 " + port + " a.test.", "a.test. 1 A 127.0.0.2");
+                System.setProperty("dns.server", server.address().toString());
+                Files.writeString(file, "# " + port);
+
+                assertThat(client.lookUp("srv:_a._tcp.test.").addresses())
+                        .extracting(Address::port)
+                        .containsExactly(port);
+            }
+        } finally {
+            System.clearProperty("dns.server");
+            ResolverConfig.refresh();
         }
     }
 

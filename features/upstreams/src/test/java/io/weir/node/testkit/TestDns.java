@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -27,6 +28,7 @@ public final class TestDns implements AutoCloseable {
     private final DatagramSocket socket;
     private volatile List<String> records = List.of();
     private volatile boolean failing;
+    private volatile BiConsumer<Message, Message> edit = (query, reply) -> {};
 
     public TestDns() throws IOException {
         int port = Ports.lasting(1).get(0);
@@ -48,6 +50,11 @@ public final class TestDns implements AutoCloseable {
     /** Replies with SERVFAIL from now on. */
     public void fail() {
         failing = true;
+    }
+
+    /** From now on, passes each query and its reply to {@code edit} before the reply is sent. */
+    public void edit(BiConsumer<Message, Message> edit) {
+        this.edit = edit;
     }
 
     public HostPort address() {
@@ -90,6 +97,7 @@ public final class TestDns implements AutoCloseable {
     private Message reply(Message query) throws IOException {
         Message reply = new Message(query.getHeader().getID());
         reply.getHeader().setFlag(Flags.QR);
+        reply.getHeader().setFlag(Flags.RA);
         reply.addRecord(query.getQuestion(), Section.QUESTION);
         boolean fails = failing;
         reply.getHeader().setRcode(fails ? Rcode.SERVFAIL : Rcode.NXDOMAIN);
@@ -107,6 +115,7 @@ public final class TestDns implements AutoCloseable {
                 }
             }
         }
+        edit.accept(query, reply);
         return reply;
     }
 
