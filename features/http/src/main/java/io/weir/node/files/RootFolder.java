@@ -16,6 +16,7 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +85,33 @@ final class RootFolder {
         return path.startsWith(root);
     }
 
-    /** Follows no link, so that one which has replaced a folder since {@link #find} cannot lead out of the root. */
+    /** Another file has taken the place of the one that was found, so its attributes and digest do not apply. */
+    static final class ReplacedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ReplacedException(Path path) {
+            super(path + " was replaced while it was opened");
+        }
+    }
+
+    /** Opens exactly the file that was found, or throws. */
     SeekableByteChannel open(Entry file) throws IOException {
+        SeekableByteChannel channel = openPath(file);
+        try {
+            BasicFileAttributes now =
+                    Files.readAttributes(file.path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            if (!Objects.equals(now.fileKey(), file.attributes.fileKey())) {
+                throw new ReplacedException(file.path);
+            }
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+        return channel;
+    }
+
+    /** Follows no link, so that one which has replaced a folder since {@link #find} cannot lead out of the root. */
+    private SeekableByteChannel openPath(Entry file) throws IOException {
         try (DirectoryStream<Path> folder = Files.newDirectoryStream(root)) {
             return folder instanceof SecureDirectoryStream<Path> secure
                     ? open(secure, file.path, root.getNameCount())

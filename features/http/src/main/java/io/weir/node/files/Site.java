@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Site {
     private static final Logger LOG = LoggerFactory.getLogger(Site.class);
     private static final int MAX_IN_MEMORY = 256 * 1024;
+    private static final int MAX_LOOKUPS = 5;
     private static final int MAX_COMPRESSED = 4 * 1024 * 1024;
     private static final Map<ContentCoding, String> SIBLINGS =
             Map.of(ContentCoding.BROTLI, ".br", ContentCoding.ZSTD, ".zst", ContentCoding.GZIP, ".gz");
@@ -70,7 +71,7 @@ final class Site {
         long nowNanos = System.nanoTime();
         Found found;
         try {
-            found = lookUp(key);
+            found = lookUpSteadily(key);
         } catch (NoSuchFileException e) {
             found = Found.NoFile.MISSING;
         } catch (AccessDeniedException e) {
@@ -84,6 +85,19 @@ final class Site {
         }
         FileCache.put(key, found, nowNanos);
         return found;
+    }
+
+    /** Begins again if a deployment replaces the file meanwhile. */
+    private Found lookUpSteadily(FileCache.Key key) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return lookUp(key);
+            } catch (RootFolder.ReplacedException e) {
+                if (attempt == MAX_LOOKUPS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private Found lookUp(FileCache.Key key) throws IOException {

@@ -327,6 +327,33 @@ final class StaticFilesTest {
     }
 
     @Test
+    void aFileThatIsReplacedAfterTheLookUpIsNotTakenForTheOldOne() throws IOException {
+        write("replaced", "old");
+        RootFolder site = new RootFolder(root);
+        RootFolder.Entry found = Objects.requireNonNull(site.file(List.of("replaced")));
+        Files.move(Files.writeString(root.resolve("upload"), "new"), found.path(), StandardCopyOption.ATOMIC_MOVE);
+
+        assertThatIOException()
+                .isThrownBy(() -> new OpenFile(site, found).close())
+                .isInstanceOf(RootFolder.ReplacedException.class);
+        assertThatIOException().isThrownBy(() -> FileDigests.of(site, found));
+    }
+
+    @Test
+    void aConditionOnATagThatIsNotKnownYetIsNotJudged() throws IOException {
+        try (RandomAccessFile file =
+                new RandomAccessFile(root.resolve("new.bin").toFile(), "rw")) {
+            file.setLength(FileDigests.MAX_AWAITED + 1);
+        }
+
+        WireMessage early = get("/new.bin", "If-Match: \"x\"");
+
+        assertThat(early.status()).isEqualTo(503);
+        assertThat(early.field("Retry-After")).contains("1");
+        Await.until(() -> "a decision", () -> get("/new.bin", "If-Match: \"x\"").status() == 412);
+    }
+
+    @Test
     void aLinkThatReplacesAFolderAfterTheLookUpIsNotFollowed() throws IOException {
         write("swapped/secret", "public");
         RootFolder site = new RootFolder(root);

@@ -20,6 +20,9 @@ public final class FileHead {
     private static final Response FAILED =
             new Response(Octets.ascii("HTTP/1.1 412 Precondition Failed\r\nContent-Length: 0\r\n\r\n"), 0, 0);
 
+    /** A 412 would tell the client that the file has changed, and it would discard the parts that it has. */
+    private static final Response UNDECIDED = new Response(
+            Octets.ascii("HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n"), 0, 0);
     /** Reproducible builds give all versions of a file one date of 1970 or 1980. */
     private static final long FIRST_REAL_MILLIS =
             Instant.parse("1981-01-01T00:00:00Z").toEpochMilli();
@@ -73,7 +76,7 @@ public final class FileHead {
     /** @param isGet ranges do not apply to HEAD */
     public Response respond(RequestHead request, boolean isGet) {
         if (isChanged(request)) {
-            return FAILED;
+            return validators.etag().isEmpty() && request.header(IF_MATCH) != null ? UNDECIDED : FAILED;
         }
         String known = request.joined(IF_NONE_MATCH, ",");
         // Only an equal date counts, as in nginx: a rollback brings back a file with an earlier one.
