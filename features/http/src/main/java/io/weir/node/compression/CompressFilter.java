@@ -186,6 +186,7 @@ public final class CompressFilter implements Filter {
                                 .vary(ACCEPT_ENCODING)
                                 .bytes());
             } else if (status == 204
+                    || status == 205
                     || status == 101
                     || !isCompressible(lines)
                     || length >= 0 && length < filter.minBytes()) {

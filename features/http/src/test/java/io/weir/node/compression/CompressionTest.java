@@ -146,6 +146,18 @@ final class CompressionTest {
     }
 
     @Test
+    void aResetGetsNoContent() {
+        response.set(
+                "HTTP/1.1 205 Reset Content\r\nContent-Type: text/html\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n");
+        try (WireClient client = gateway.client()) {
+            WireMessage got = client.get("/", "Accept-Encoding: gzip\r\n");
+
+            assertThat(got.field("Content-Encoding")).isEmpty();
+            assertThat(got.body()).isEmpty();
+        }
+    }
+
+    @Test
     void aSmallResponseIsLeftAlone() {
         WireMessage got = get("gzip", "x".repeat(1023), "Content-Type: text/plain");
         assertThat(got.field("Content-Encoding")).isEmpty();
