@@ -15,16 +15,19 @@ import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.StoredReport;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;
-import java.net.URI;
-import java.net.URISyntaxException;
+import io.weir.protocol.http.value.PercentEncoding;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -37,6 +40,10 @@ public final class CacheResource implements AdminExtension {
 
     private static final int MAX_SHOWN = 100;
     private static final int MAX_URL_LENGTH = 1024;
+
+    /** Scheme, authority, path and query. {@code java.net.URI} rejects URLs that browsers send, such as {@code /a|b}. */
+    private static final Pattern URL =
+            Pattern.compile("(https?)://([^/?#@]+)(/[^?#]*)?(\\?[^#]*)?", Pattern.CASE_INSENSITIVE);
 
     private final PurgeService purgeService;
     private final InstantSource clock;
@@ -180,24 +187,26 @@ public final class CacheResource implements AdminExtension {
      * default port matches the cached entry. Empty if the text is not a valid request URL.
      */
     private static Optional<String> normalizedUrl(String text) {
-        if (text.length() > MAX_URL_LENGTH) {
+        if (text.length() > MAX_URL_LENGTH || text.chars().anyMatch(c -> c <= ' ')) {
             return Optional.empty();
         }
-        try {
-            URI url = new URI(new URI(text).toASCIIString());
-            boolean secure = "https".equalsIgnoreCase(url.getScheme());
-            boolean http = secure || "http".equalsIgnoreCase(url.getScheme());
-            boolean whole = http && url.getRawAuthority() != null && url.getRawUserInfo() == null;
-            return whole && url.getRawFragment() == null ? asked(url, secure) : Optional.empty();
-        } catch (URISyntaxException malformed) {
-            return Optional.empty();
+        StringBuilder ascii = new StringBuilder();
+        for (byte octet : Normalizer.normalize(text, Normalizer.Form.NFC).getBytes(StandardCharsets.UTF_8)) {
+            if (octet < 0) {
+                PercentEncoding.escape(ascii, octet & 0xff);
+            } else {
+                ascii.append((char) octet);
+            }
         }
+        Matcher url = URL.matcher(ascii);
+        return url.matches() ? asked(url) : Optional.empty();
     }
 
-    private static Optional<String> asked(URI url, boolean secure) {
-        String path = url.getRawPath().isEmpty() ? "/" : url.getRawPath();
-        String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
-        byte[] lines = ("GET " + path + query + " HTTP/1.1\r\nHost: " + url.getRawAuthority() + "\r\n\r\n")
+    private static Optional<String> asked(Matcher url) {
+        boolean secure = "https".equalsIgnoreCase(url.group(1));
+        String path = Objects.requireNonNullElse(url.group(3), "/");
+        String query = Objects.requireNonNullElse(url.group(4), "");
+        byte[] lines = ("GET " + path + query + " HTTP/1.1\r\nHost: " + url.group(2) + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
         ParsedRequest head = new ParsedRequest(lines.length);
         if (!RequestParser.acceptingHiddenParents(head).parseWhole(lines)) {

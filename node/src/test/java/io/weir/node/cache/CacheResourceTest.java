@@ -42,6 +42,8 @@ class CacheResourceTest {
         "url=http://example.com/b/../%2561, URL, http://example.com/a",
         "url=http://example.com/caf%C3%A9, URL, http://example.com/caf%C3%A9",
         "prefix=http://example.com/caf%25c3%25a9/, PREFIX, http://example.com/caf%C3%A9/",
+        "url=http://example.com/%5Bid%5D.js%3Ff=a%7Cb%26x%5B%5D=100%25, URL, http://example.com/[id].js?f=a|b&x[]=100%",
+        "url=HTTP://example.com%3Fa, URL, http://example.com/?a",
         "tag=product-7, TAG, product-7",
         "all=true, ALL, ''",
     })
@@ -66,6 +68,9 @@ class CacheResourceTest {
                 "?url=ftp://example.com/a",
                 "?url=http://u@example.com/a",
                 "?url=http://example.com/a%23b",
+                "?url=http://example.com/a%20b",
+                "?url=http://example.com/a%0D%0Ab",
+                "?url=http:///a",
                 "?tag=a%2Cb",
                 "?tag=",
                 "?host=a"
