@@ -357,11 +357,19 @@ public final class CacheFilter implements Filter {
             store.stats.hits.increment();
             CacheResponder.serve(exchange, arriving, why);
             exchange.resume(Outcome.RESPONDED);
+        } else if (servesStaleAfter(flight, exchange, asked, why)) {
+            exchange.resume(Outcome.RESPONDED);
         } else {
             // A request that has waited for a full upstream timeout does not wait again.
             boolean patient = waited(exchange) < exchange.route().maxResponseNanos();
             exchange.resume(decide(exchange, asked, patient ? waits : MAX_WAITS, why));
         }
+    }
+
+    /** The failure counts for the waiters too. Otherwise they would try the backend one after another. */
+    private boolean servesStaleAfter(PendingFetch flight, FilterContext exchange, CacheRequest asked, String why) {
+        CachedResponse stored = flight.failure() < 0 ? null : store.find(asked, exchange.head());
+        return stored != null && CacheResponder.serveOnError(store, exchange, asked, stored, why, flight.failure());
     }
 
     /** A range request waits only briefly, since the backend can serve the range directly. */

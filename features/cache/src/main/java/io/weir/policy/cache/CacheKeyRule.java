@@ -180,9 +180,9 @@ final class CacheKeyRule {
     }
 
     /** The part of the key besides URL and {@code Vary}; may be empty. */
-    String discriminator(FilterContext exchange, RouteKey route) {
+    String discriminator(FilterContext exchange, RequestHead sent, RouteKey route) {
         String key = ofRequest(exchange, route);
-        String passed = passedOn.digest(exchange, route, dropsParameters ? setParameters(exchange, route) : "");
+        String passed = passedOn.digest(exchange, sent, route, dropsParameters ? setParameters(exchange, route) : "");
         key = passed.isEmpty() ? key : key + "\n#" + passed;
         // Each spelling is a variant of the normal URL, so that a purge or an invalidation removes them all.
         return exchange.match().isForwardedAsSent() ? exchange.head().sentPath() + " " + key : key;

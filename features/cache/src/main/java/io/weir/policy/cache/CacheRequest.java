@@ -57,7 +57,7 @@ record CacheRequest(
         boolean ofItsOwn = rule.byConsumer() && exchange.consumer() != null;
         return new CacheRequest(
                 primary(exchange.isSecure(), authority, target),
-                rule.discriminator(exchange, route),
+                rule.discriminator(exchange, head, route),
                 route.route(),
                 authority,
                 target,

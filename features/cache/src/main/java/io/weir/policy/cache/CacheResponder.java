@@ -4,6 +4,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.StoredHead.Line;
+import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.ByteRanges;
@@ -64,6 +65,29 @@ final class CacheResponder {
             stored.body().release(); // all other bodies are views that keep the reference
         }
         exchange.response().serve(response);
+        return true;
+    }
+
+    /**
+     * Serves the stored response after a failure of the backend, if it may be (RFC 5861 §4).
+     *
+     * @param status the backend's; 0 if there was no response
+     */
+    static boolean serveOnError(
+            CacheStore store,
+            FilterContext exchange,
+            CacheRequest asked,
+            CachedResponse stored,
+            String why,
+            int status) {
+        if (store.isPurged(stored)
+                || !CacheReuse.mayServeOnError(asked.control(), stored.at(System.nanoTime()))
+                || !send(exchange, asked, stored)) {
+            return false;
+        }
+        store.stats.stale.increment();
+        CacheStatus.staleOnError(exchange, why, status, age(exchange, stored));
+        exchange.log().cache("stale");
         return true;
     }
 

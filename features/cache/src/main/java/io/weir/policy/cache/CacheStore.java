@@ -9,6 +9,7 @@ import io.weir.policy.cache.CacheStores.Authorities;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
+import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheFreshness;
 import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.hash.Sha256;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,9 @@ final class CacheStore {
             .build();
     private final ConcurrentHashMap<String, PendingFetch> flights = new ConcurrentHashMap<>();
     private final AtomicLong inFlight = new AtomicLong();
-    private final AtomicLong invalidations = new AtomicLong();
+    /** Counted by the hash of the URL, so that a change of one resource rarely keeps another from being stored. */
+    private final AtomicLongArray invalidations = new AtomicLongArray(1024);
+
     private final PurgeLog purges = new PurgeLog();
     private final BooleanSupplier current;
     private final CachePeers peering;
@@ -148,11 +152,11 @@ final class CacheStore {
             loop.execute(() -> then.accept(Optional.empty()));
             return;
         }
-        long before = invalidations.get();
+        long before = invalidations(key);
         known.load(key, held -> promote(key, held, before), loop, then);
     }
 
-    /** Skipped after any concurrent invalidation, which might have covered this entry. */
+    /** Skipped after a concurrent invalidation of its URL. */
     private boolean promote(String key, CacheValue held, long before) {
         if (held instanceof CachedResponse stored) {
             authorities.add(stored.place().authority());
@@ -160,7 +164,7 @@ final class CacheStore {
         } else if (held instanceof Variants found) {
             entries.updateVariants(key, known -> known == null ? found : known);
         }
-        if (invalidations.get() == before) {
+        if (invalidations(key) == before) {
             return true;
         }
         entries.remove(key);
@@ -230,15 +234,23 @@ final class CacheStore {
         return purges.last();
     }
 
-    /** The number of invalidations by unsafe methods. */
-    long invalidations() {
-        return invalidations.get();
+    /** A number that changes when an unsafe method invalidates the URL of this key. */
+    long invalidations(String key) {
+        return invalidations.get(counter(key));
+    }
+
+    private int counter(String key) {
+        int variant = key.indexOf('\n');
+        return Math.floorMod(CacheSlot.hash(variant < 0 ? key : key.substring(0, variant)), invalidations.length());
     }
 
     /** The freshness lifetime in seconds. */
     long lifetime(StoredHead of) {
+        // Old applications send only Pragma. Browsers honor it, and a heuristic must not guess against it.
+        boolean guesses =
+                !of.has("pragma") || !CacheControl.parse(of.header("pragma")).noCache();
         CacheFreshness.Defaults defaults = new CacheFreshness.Defaults(
-                policy.heuristic().toSeconds(), policy.negative().toSeconds());
+                guesses ? policy.heuristic().toSeconds() : 0, policy.negative().toSeconds());
         return CacheFreshness.lifetime(of.control(), of.targeted(), of.times(), of.status(), of.nowSeconds(), defaults);
     }
 
@@ -379,7 +391,7 @@ final class CacheStore {
 
     /** Drops all responses and pending fetches of a URL (RFC 9111 §4.4). */
     void invalidate(String primary) {
-        invalidations.incrementAndGet();
+        invalidations.incrementAndGet(counter(primary));
         changed.put(CacheSlot.hash(primary), true);
         String prefix = primary + '\n';
         flights.forEach((key, flight) -> {
@@ -510,6 +522,15 @@ final class CacheStore {
         DiskTier known = disk;
         if (known != null) {
             known.purge(purge);
+        }
+    }
+
+    /** Drops all entries of a policy that is no longer configured. Does not wait for the disk. */
+    void empty() {
+        entries.clear();
+        DiskTier known = disk;
+        if (known != null) {
+            known.note(new Purge(Purge.Kind.ALL, ""));
         }
     }
 

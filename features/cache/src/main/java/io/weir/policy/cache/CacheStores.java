@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ public final class CacheStores implements Caches {
     private final CachePeers peering;
     private final InstantSource wall;
     private final @Nullable Path folder;
+    private Set<String> configured = Set.of();
     private boolean forgot;
     private volatile Consumer<String> changes = url -> {};
     private volatile boolean leaving;
@@ -108,7 +110,10 @@ public final class CacheStores implements Caches {
         return made;
     }
 
-    /** Activates these policies and discards the disk content of the ones they replace. */
+    /**
+     * Activates these policies and discards the disk content of the ones they replace. The cache of a removed policy is
+     * emptied, because it misses invalidations from now on, and a rollback can bring it back.
+     */
     @Override
     public synchronized void live(List<? extends Policy> policies) {
         for (Policy policy : policies) {
@@ -121,6 +126,16 @@ public final class CacheStores implements Caches {
                 begin(next, before.closeDisk());
             }
         }
+        Set<String> names = policies.stream()
+                .filter(CachePolicy.class::isInstance)
+                .map(Policy::name)
+                .collect(Collectors.toSet());
+        byName.forEach((name, store) -> {
+            if (configured.contains(name) && !names.contains(name)) {
+                store.empty();
+            }
+        });
+        configured = names;
     }
 
     @Override

@@ -4,12 +4,17 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
-import java.net.URI;
+import io.weir.protocol.http.RequestParser;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a route without a cache invalidate entries that other routes store for the same URLs. */
@@ -30,6 +35,9 @@ public final class InvalidationFilter implements Filter {
 
     /** After a successful unsafe request, invalidates its URL and those named in the response (RFC 9111 §4.4). */
     static final class Invalidation implements ResponseObserver {
+        /** Scheme, authority, path and query (RFC 3986 appendix B). {@code java.net.URI} rejects URLs that browsers send. */
+        private static final Pattern REFERENCE = Pattern.compile("(?:([^:/?#]+):)?(?://([^/?#]*))?([^?#]*)(\\?[^#]*)?");
+
         private final CacheStores stores;
         private final ResourceAliases same;
         private final boolean secure;
@@ -79,19 +87,28 @@ public final class InvalidationFilter implements Filter {
 
         /** Only same-origin references count, so that one origin cannot invalidate another's entries. */
         private void named(String reference, Set<String> targets) {
-            if (reference.isEmpty()) {
+            Matcher url = REFERENCE.matcher(reference);
+            if (reference.isEmpty() || !url.lookingAt()) {
                 return;
             }
-            try {
-                String scheme = secure ? "https" : "http";
-                URI url = URI.create(scheme + "://" + authority + target).resolve(reference);
-                if (scheme.equalsIgnoreCase(url.getScheme())
-                        && isHere(url.getRawAuthority())
-                        && url.getRawPath() != null) {
-                    targets.add(url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
-                }
-            } catch (IllegalArgumentException malformed) {
-                // A malformed reference invalidates nothing.
+            String scheme = url.group(1);
+            boolean relative = scheme == null && url.group(2) == null;
+            if (!relative
+                    && !(isHere(url.group(2))
+                            && (scheme == null || scheme.equalsIgnoreCase(secure ? "https" : "http")))) {
+                return;
+            }
+            String base = !relative ? "/" : target.contains("?") ? target.substring(0, target.indexOf('?')) : target;
+            String path = url.group(3);
+            if (!path.startsWith("/")) {
+                path = path.isEmpty() ? base : base.substring(0, base.lastIndexOf('/') + 1) + path;
+            }
+            String query = Objects.requireNonNullElse(url.group(4), "");
+            // The keys have the path as the parser normalizes it. A malformed reference invalidates nothing.
+            byte[] request = ("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1);
+            ParsedRequest head = new ParsedRequest(request.length);
+            if (RequestParser.acceptingHiddenParents(head).parseWhole(request)) {
+                targets.add(head.forwardedPath() + query);
             }
         }
 

@@ -10,6 +10,8 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,13 +26,26 @@ final class PassedOn {
     /** As with {@code X-Forwarded-For}, a response that depends on these must say so. */
     private static final List<String> OF_CONNECTION = List.of("x-real-ip", "x-original-forwarded-for");
 
-    /** The URL decides these. */
+    /** The URL decides these, unless a trusted proxy has sent them. */
     private static final List<String> OF_URL = List.of("x-scheme", "x-forwarded-scheme", "x-forwarded-port");
+
+    /** With these, a trusted proxy reports the URL that its client has used. Backends choose sites and build links by them. */
+    private static final List<String> OF_PUBLIC_URL = List.of(
+            "x-forwarded-host",
+            "x-forwarded-prefix",
+            "x-forwarded-port",
+            "x-forwarded-scheme",
+            "x-forwarded-ssl",
+            "forwarded");
+
+    private static final Pattern HOST_OR_SCHEME =
+            Pattern.compile("(?:^|[;,])\\s*((?:host|proto)=[^;,]*)", Pattern.CASE_INSENSITIVE);
 
     private static final int DIGEST_BYTES = 16;
 
     private final List<String> unkeyed;
     private final HeaderName[] skipped;
+    private final HeaderName[] ofPublicUrl;
     private final boolean byConsumer;
     private final boolean byCredential;
 
@@ -39,6 +54,8 @@ final class PassedOn {
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .toList();
         skipped = names(Stream.concat(unkeyed.stream(), OF_URL.stream()).toList());
+        ofPublicUrl = names(
+                OF_PUBLIC_URL.stream().filter(name -> !unkeyed.contains(name)).toList());
         byConsumer = policy.consumer();
         byCredential = !unkeyed.contains("authorization");
     }
@@ -55,9 +72,10 @@ final class PassedOn {
     /**
      * Empty if nothing is passed on. A digest, because the values may be secrets, and keys are stored and shown.
      *
+     * @param sent the head as the client has sent it
      * @param parameters those that policies have set
      */
-    String digest(FilterContext exchange, RouteKey route, String parameters) {
+    String digest(FilterContext exchange, RequestHead sent, RouteKey route, String parameters) {
         RequestHead head = exchange.current();
         Identity identity = exchange.identity();
         String all = parameters;
@@ -65,6 +83,12 @@ final class PassedOn {
             if (!isOneOf(skipped, head, field) && (identity == null || !isOneOf(OF_CONSUMER, head, field))) {
                 all += "\n" + head.text(head.nameStart(field), head.valueEnd(field));
             }
+        }
+        for (HeaderName name : ofPublicUrl) {
+            // The current request lacks those of a client that is not trusted.
+            String value = CacheRequest.has(sent, name) ? head.joined(name, ",") : null;
+            String differing = value == null ? "" : beyondUrl(name.toString(), value, exchange);
+            all = differing.isEmpty() ? all : all + "\n\n" + name + ":" + differing;
         }
         if (byConsumer && identity != null) {
             // A token that is forwarded or exchanged has more than the consumer's name.
@@ -79,6 +103,28 @@ final class PassedOn {
         return all.isEmpty()
                 ? ""
                 : Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(Sha256.of(all), DIGEST_BYTES));
+    }
+
+    /** Empty if the header only repeats the URL of the request, as it does behind most load balancers. */
+    private static String beyondUrl(String name, String value, FilterContext exchange) {
+        boolean secure = exchange.isSecure();
+        if (name.equals("forwarded")) { // it also names the client
+            return HOST_OR_SCHEME
+                    .matcher(value)
+                    .results()
+                    .map(found -> found.group(1))
+                    .collect(Collectors.joining(";"));
+        }
+        boolean repeats =
+                switch (name) {
+                    case "x-forwarded-host" ->
+                        CacheRequest.authority(value, secure)
+                                .equalsIgnoreCase(CacheRequest.authority(exchange.head(), secure));
+                    case "x-forwarded-port" -> value.equals(secure ? "443" : "80");
+                    case "x-forwarded-scheme" -> value.equals(secure ? "https" : "http");
+                    default -> false;
+                };
+        return repeats ? "" : value;
     }
 
     private static boolean isOneOf(HeaderName[] names, RequestHead head, int field) {

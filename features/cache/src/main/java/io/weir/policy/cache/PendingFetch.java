@@ -33,6 +33,7 @@ final class PendingFetch {
     private volatile long fetchedUntil;
     private volatile boolean fetched;
     private volatile boolean fetchedHere;
+    private volatile int failure = -1;
 
     /** @param place the purge attributes known before the response */
     PendingFetch(String key, PurgeTarget place, LongSupplier clock) {
@@ -148,6 +149,16 @@ final class PendingFetch {
 
     boolean isOutdated() {
         return outdated;
+    }
+
+    /** @param status the backend's; 0 if there was no response */
+    void fail(int status) {
+        failure = status;
+    }
+
+    /** The status from {@link #fail}; negative if the backend has not failed. */
+    int failure() {
+        return failure;
     }
 
     /** Records the peer being queried; empty for none. */

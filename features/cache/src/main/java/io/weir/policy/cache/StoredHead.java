@@ -189,7 +189,7 @@ record StoredHead(
 
     List<String> tags() {
         List<String> tags = new ArrayList<>();
-        for (String tag : (header("cache-tag") + " " + header("surrogate-key")).split("[, ]+")) {
+        for (String tag : (header("cache-tag") + " " + header("surrogate-key")).split("[, \\t]+")) {
             if (!tag.isEmpty()) {
                 tags.add(tag);
             }

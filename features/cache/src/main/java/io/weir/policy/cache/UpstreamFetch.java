@@ -6,7 +6,6 @@ import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
-import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheFreshness;
 import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.policy.cache.decide.Storability;
@@ -53,7 +52,7 @@ final class UpstreamFetch implements ResponseObserver {
         this.stale = stale != null && stale.body().retain() ? stale : null;
         this.forwarded = forwarded;
         this.purged = store.lastPurge();
-        this.invalidations = store.invalidations();
+        this.invalidations = store.invalidations(asked.primary());
         this.filling = new BodyAccumulator(store);
     }
 
@@ -113,6 +112,7 @@ final class UpstreamFetch implements ResponseObserver {
             onNotModified(known, arrived, context);
             return true;
         }
+        markFailed(arrived.status(), arrived.status());
         if (CacheReuse.isFailure(arrived.status()) && servesStale(arrived.status(), context)) {
             return true;
         }
@@ -217,7 +217,7 @@ final class UpstreamFetch implements ResponseObserver {
 
     private boolean isInTime() {
         PendingFetch own = flight;
-        return own == null ? store.invalidations() == invalidations : !own.isOutdated();
+        return own == null ? store.invalidations(asked.primary()) == invalidations : !own.isOutdated();
     }
 
     private CachedResponse entry(StoredHead of, long length, StoredBody body, String ageField) {
@@ -232,22 +232,23 @@ final class UpstreamFetch implements ResponseObserver {
 
     @Override
     public boolean onProblem(int status, FilterContext context) {
+        markFailed(status, 0);
         return servesStale(0, context);
+    }
+
+    /** @param backendStatus 0 if there was no response */
+    private void markFailed(int status, int backendStatus) {
+        if (flight != null && CacheReuse.isFailure(status)) {
+            flight.fail(backendStatus);
+        }
     }
 
     /** Serves a stale response instead of an error (RFC 5861 §4). */
     boolean servesStale(int status, FilterContext context) {
         CachedResponse known = stale;
-        CacheControl request = asked.control();
-        if (known == null
-                || store.isPurged(known)
-                || !CacheReuse.mayServeOnError(request, known.at(System.nanoTime()))) {
+        if (known == null || !CacheResponder.serveOnError(store, context, asked, known, forwarded, status)) {
             return false;
         }
-        store.stats.stale.increment();
-        CacheStatus.staleOnError(context, forwarded, status, CacheResponder.age(context, known));
-        context.log().cache("stale");
-        CacheResponder.send(context, asked, known);
         complete();
         return true;
     }
@@ -334,12 +335,12 @@ final class UpstreamFetch implements ResponseObserver {
             if (CacheReuse.isFailure(arrived.status()) && fetch.servesStale(arrived.status(), context)) {
                 return true;
             }
-            if (arrived.status() == 200 && stale != null) {
-                if (isSame(stale, arrived)) {
-                    fetch.renew(stale, arrived, context);
-                } else {
-                    store.drop(stale);
-                }
+            int status = arrived.status();
+            if (stale != null && (status == 404 || status == 410 || status == 200 && !isSame(stale, arrived))) {
+                store.drop(stale);
+            } else if (stale != null && status == 200 && arrived.hasValidator()) {
+                // Without a validator the body may have changed, and a monitor that sends HEAD would keep it for ever.
+                fetch.renew(stale, arrived, context);
             }
             CacheStatus.forwarded(context, forwarded, arrived.status(), "");
             return false;

@@ -1,5 +1,6 @@
 package io.weir.policy.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests that wait for what another is fetching have it while it comes. */
 @ExtendWith(NoLeaks.class)
@@ -54,6 +57,107 @@ final class CacheFillsTest {
             connection.write(HALF);
             connection.waitForTheEnd();
         });
+    }
+
+    /** Sends the first response at once, and the later ones to GET when it is let. */
+    private static TestBackend slowAfterTheFirst(CountDownLatch go, String first, String later) {
+        AtomicInteger asked = new AtomicInteger();
+        return TestBackend.playing(connection -> {
+            while (true) {
+                if (connection.request().method().equals("POST")) {
+                    connection.write("HTTP/1.1 204 No Content\r\n\r\n");
+                } else if (asked.getAndIncrement() == 0) {
+                    connection.write(first);
+                } else {
+                    go.await();
+                    connection.write(later);
+                }
+            }
+        });
+    }
+
+    @Test
+    void aFailureGivesAllWhoWaitTheStaleResponse() {
+        CacheStores stores = new CacheStores();
+        CountDownLatch go = new CountDownLatch(1);
+        String stale = head("Cache-Control: stale-if-error=600\r\nAge: 90\r\n", 3) + "old";
+        try (TestBackend backend = slowAfterTheFirst(go, stale, "HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n");
+                TestGateway gateway = TestGateway.start(ports -> FakePorts.caching(ports, stores), document(backend));
+                WireClient first = gateway.client();
+                WireClient second = gateway.client()) {
+            first.send(REQUEST).answer();
+            first.send(REQUEST);
+            Await.until(() -> "the backend is asked", () -> backend.requests().size() == 2);
+            second.send(REQUEST);
+            Await.until(() -> "the second waits", () -> stores.stats().get(0).coalesced() == 1);
+            go.countDown();
+
+            assertEquals("old", first.answer().body());
+            assertEquals("old", second.answer().body());
+            assertEquals(2, backend.requests().size());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/a, uri-miss", "/other, stale"})
+    void onlyAChangeOfItsOwnUrlUndoesARevalidation(String changed, String next) {
+        CountDownLatch go = new CountDownLatch(1);
+        String stored = head("Cache-Control: no-cache\r\nETag: \"a\"\r\n", 3) + "old";
+        try (TestBackend backend = slowAfterTheFirst(go, stored, "HTTP/1.1 304 Not Modified\r\n\r\n");
+                TestGateway gateway = TestGateway.start(document(backend));
+                WireClient reader = gateway.client();
+                WireClient writer = gateway.client()) {
+            reader.send(REQUEST).answer();
+            reader.send(REQUEST);
+            Await.until(() -> "the backend is asked", () -> backend.requests().size() == 2);
+            writer.send("POST " + changed + " HTTP/1.1\r\nHost: example.com\r\nContent-Length: 0\r\n\r\n")
+                    .answer();
+            go.countDown();
+            reader.answer();
+
+            assertThat(reader.send(REQUEST).answer().cacheStatus()).contains("fwd=" + next);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "X-Forwarded-Host: b.example, X-Forwarded-Host: c.example, false",
+        "X-Forwarded-Host: b.example, X-Other: 1, false",
+        "X-Forwarded-Host: example.com, X-Other: 1, true",
+        "X-Forwarded-Prefix: /b, X-Forwarded-Prefix: /c, false",
+        "X-Forwarded-Prefix: /b, X-Forwarded-Prefix: /b, true",
+        "X-Forwarded-Port: 8080, X-Forwarded-Port: 80, false",
+        "X-Forwarded-Ssl: on, X-Other: 1, false",
+        "Forwarded: for=192.0.2.1;host=b.example, Forwarded: for=192.0.2.1;host=c.example, false",
+        "Forwarded: for=192.0.2.1;host=b.example, Forwarded: for=192.0.2.2;host=b.example, true"
+    })
+    void theUrlThatATrustedProxyReportsIsPartOfTheKey(String first, String second, boolean shared) {
+        try (TestBackend backend = TestBackend.answering(request -> head("", 0));
+                TestGateway gateway = TestGateway.start(
+                        document(backend).replace("127.0.0.1:0", "127.0.0.1:0, trusted: [127.0.0.0/8]"));
+                WireClient client = gateway.client()) {
+            client.get("/a", first + "\r\n");
+            client.get("/a", second + "\r\n");
+            client.get("/a", first + "\r\n");
+
+            assertEquals(shared ? 1 : 2, backend.requests().size());
+        }
+    }
+
+    @Test
+    void aRemovedPolicyKeepsNoResponses() {
+        CacheStores stores = new CacheStores();
+        try (TestBackend backend = TestBackend.answering(request -> head("", 0));
+                TestGateway gateway = TestGateway.start(ports -> FakePorts.caching(ports, stores), document(backend));
+                WireClient client = gateway.client()) {
+            client.get("/a");
+            stores.forEach(store -> stores.live(List.of(store.policy())));
+            assertEquals(1, stores.stats().get(0).entries());
+
+            stores.live(List.of());
+
+            assertEquals(0, stores.stats().get(0).entries());
+        }
     }
 
     @Test

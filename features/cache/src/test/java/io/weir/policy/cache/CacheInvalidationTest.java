@@ -85,6 +85,21 @@ final class CacheInvalidationTest {
         assertThat(named.asked()).as(rule).hasSize(dropped ? 2 : 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"/NAME?f=a|b", "NAME?f=a|b#top", "./x/../NAME?f=a|b", "/%73cript-NUMBER?f=a|b"})
+    void aLocationIsReadAsARequestIs(String location) {
+        CacheScripts.Script named = scripts.script("Cache-Control: max-age=60");
+        String name = named.path().substring(1);
+        CacheScripts.Script posted = scripts.script(
+                "201 Location: " + location.replace("NAME", name).replace("NUMBER", name.replace("script-", "")));
+        named.ask("", "?f=a|b");
+
+        posted.ask("POST Content-Length: 0", "?g={1}");
+        named.ask("", "?f=a|b");
+
+        assertThat(named.asked()).hasSize(2);
+    }
+
     @Test
     void allVariantsAreInvalidated() {
         String varied = "Cache-Control: max-age=60 ;; Vary: X";

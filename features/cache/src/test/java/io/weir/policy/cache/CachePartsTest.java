@@ -290,7 +290,7 @@ final class CachePartsTest {
             ETag: "a"                                    | Cache-Control: max-age=60 ;; ETag: "a" ;; Content-Length: 999       | 3 | §4.3.5 another length: dropped
             Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT | Cache-Control: max-age=60 ;; Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT ;; X-New: 1 | 2 | §4.3.5 the same date
             Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT | Cache-Control: max-age=60 ;; Last-Modified: Thu, 01 Jan 2015 00:00:01 GMT | 3 | §4.3.5 another date: dropped
-            ETag: "a"                                    | Cache-Control: max-age=60 ;; X-New: 1                              | 2 | §4.3.5 only what it says is held against it
+            ETag: "a"                                    | Cache-Control: max-age=60 ;; X-New: 1                              | 3 | §4.3.5 no validator: not renewed
             """)
     void headRenewsOrDropsWhatIsStored(String stored, String said, int asked, String rule) {
         Function<WireMessage, String> backend = request -> request.method().equals("HEAD")
@@ -306,6 +306,19 @@ final class CachePartsTest {
             assertThat(scene.asked()).as(rule).hasSize(asked);
             assertThat(after.field("X-New").isPresent()).as(rule).isEqualTo(asked == 2);
             assertThat(after.body()).isEqualTo(BODY);
+        }
+    }
+
+    @Test
+    void headThatFindsNothingDropsWhatIsStored() {
+        Function<WireMessage, String> backend = request -> request.method().equals("HEAD")
+                ? "HTTP/1.1 404 No\r\n\r\n"
+                : answer("Cache-Control: max-age=60\r\nAge: 90\r\nETag: \"a\"\r\n", BODY);
+        try (Scene scene = Scene.of(backend)) {
+            scene.client.get("/a");
+            scene.head("/a", "");
+
+            assertThat(scene.client.get("/a").cacheStatus()).contains("uri-miss");
         }
     }
 

@@ -75,6 +75,7 @@ final class CacheRulesTest {
             | Cache-Control: max-age=60 ;; Set-Cookie: a=b | | | asked | §7.3 a cookie is somebody's
             | Cache-Control: max-age=60, no-cache="Set-Cookie" ;; Set-Cookie: a=b | | | stored | §5.2.2.4 but for one that is taken out
             | Cache-Control: max-age=60 ;; Pragma: no-cache | | | stored | §5.4 means nothing in answers
+            | Last-Modified: {-9000} ;; Pragma: no-cache | | 304 | validated | §5.4 but no lifetime is guessed against it
             | Cache-Control: max-age=60 ;; Warning: 110 - "x" | | | stored | §5.5 Warning means nothing
             Authorization: x | Cache-Control: max-age=60 | Authorization: x | | asked | §3.5 what is for one
             Authorization: x | Cache-Control: max-age=60, public | Authorization: y | | stored | §3.5 public
