@@ -30,16 +30,16 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-management.version>1.1.1</pekko-management.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <jackson.version>2.21.6</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>2.21.10</jackson.version>
     <kamon.version>2.7.7</kamon.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.17</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <tcnative.version>2.0.85.Final</tcnative.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <brotli4j.version>1.23.0</brotli4j.version>
-    <protobuf.version>4.33.4</protobuf.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <protobuf.version>4.33.6</protobuf.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <junit.version>5.13.4</junit.version>
     <archunit.version>1.4.1</archunit.version>
     <scalatest.version>3.2.20</scalatest.version>
@@ -48,7 +48,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.2</nullaway.version>
     <argLine/>
-    <aws.version>2.61.5</aws.version>
+    <aws.version>2.61.7</aws.version>
     <!-- The profile lint sets these. -->
     <enforcer.skip>true</enforcer.skip>
     <weir.scala.warnings>-nowarn</weir.scala.warnings>
@@ -77,7 +77,8 @@
       <dependency><groupId>com.datadoghq</groupId><artifactId>sketches-java</artifactId><version>0.8.3</version></dependency>
       <!-- Only the scripts in these five are used. DashboardFiles has the versions of the first four in its paths. -->
       <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.26.9</version></dependency>
+      <!-- 10.26.5 to 10.28.1 have CVE-2026-22028. -->
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.26.4</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.21</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
       <!-- Only its script is used. -->
@@ -88,13 +89,13 @@
       <!-- Version 8 needs Jackson 3. -->
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>7.9.0</version></dependency>
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.22.1</version></dependency>
-      <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>3.6.3</version></dependency>
+      <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>3.6.5</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.scalatest</groupId><artifactId>scalatest_${scala.binary}</artifactId><version>${scalatest.version}</version></dependency>
       <dependency><groupId>co.helmethair</groupId><artifactId>scalatest-junit-runner</artifactId><version>0.2.0</version></dependency>
       <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>0.23.1</version></dependency>
-      <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.6</version></dependency>
+      <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
@@ -127,20 +128,20 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.63.2</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.76.0</version></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.76.3</version></dependency>
       <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>1.8.0-alpha</version></dependency>
       <dependency>
         <groupId>io.envoyproxy.controlplane</groupId><artifactId>api</artifactId><version>1.0.49</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>1.76.0</version></dependency>
-      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.7</version>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>1.76.3</version></dependency>
+      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version>
         <!-- Schemas in YAML are read by the gateway's own reader. -->
         <exclusions><exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.github.victools</groupId><artifactId>jsonschema-generator</artifactId><version>4.38.0</version></dependency>
       <dependency><groupId>com.fasterxml.woodstox</groupId><artifactId>woodstox-core</artifactId><version>7.1.1</version></dependency>
-      <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>0.9.10</version></dependency>
-      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-25</version></dependency>
+      <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>0.9.12</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-29</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-x86_64</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-aarch64</artifactId><version>${brotli4j.version}</version></dependency>

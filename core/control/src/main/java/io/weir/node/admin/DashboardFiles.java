@@ -27,7 +27,7 @@ final class DashboardFiles {
             "text/css; charset=UTF-8",
             "svg",
             "image/svg+xml");
-    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.9/";
+    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.21/";
     private static final Map<String, String> LIBRARIES = Map.of(

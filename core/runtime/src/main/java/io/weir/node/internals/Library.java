@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** A library whose internals Weir uses, and the lookup of its members by their full signatures. */
 public enum Library {
-    NETTY("Netty", "4.2.21.Final"),
+    NETTY("Netty", "4.2.22.Final"),
     PEKKO("Pekko", "1.7.0");
 
     private final String title;
