@@ -153,7 +153,11 @@ public final class Access {
         return Stream.of(
                         RuleGrants.methods(match.methods(), match.extras().strictMethods()),
                         Condition.of(Kind.LISTENER, match.listeners()),
-                        Condition.of(Kind.ADDRESS, match.extras().addresses()))
+                        Condition.of(
+                                Kind.ADDRESS,
+                                match.extras().addresses().stream()
+                                        .map(AddressPolicy::shown)
+                                        .toList()))
                 .filter(condition -> !condition.values().isEmpty())
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.weir.config.formation;
 import static io.weir.config.formation.SettingTypes.FILE;
 import static io.weir.config.formation.SettingTypes.FLAG;
 
+import io.weir.config.parse.AddressPolicyReader;
 import io.weir.config.parse.ValueType;
 import io.weir.config.parse.ValueTypes;
 import io.weir.protocol.http.value.IpAddress;
@@ -36,7 +37,7 @@ final class KubernetesSettingsReader {
                             "an IPv4 network from /8 to /30, e.g. 127.0.10.0/24"))
             .about(
                     "Each Gateway gets one address of this network, such as `127.0.10.0/24`, and listens on it. The nodes must have these addresses.");
-    private static final Setting<String> TRUSTED = SETTINGS.list("trusted", ValueTypes.NETWORK)
+    private static final Setting<String> TRUSTED = SETTINGS.list("trusted", AddressPolicyReader.NETWORKS)
             .about(
                     "The field `trusted` of all [listeners](reference/listeners.md) of the controller. Name the load balancer here if it"
                             + " terminates TLS or does not keep the client's address.");

@@ -4,6 +4,8 @@ import io.weir.protocol.hash.Sha256;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Rejects client addresses in {@code deny} and, unless {@code allow} is empty, those outside it.
@@ -15,6 +17,9 @@ import java.util.List;
 public record AddressPolicy(String name, List<String> allow, List<String> deny, Duration refresh) implements Policy {
     public static final Duration REFRESH = Duration.ofHours(1);
 
+    /** The names of all fields of the configuration that take lists of networks. */
+    public static final Set<String> FIELDS = Set.of("allow", "deny", "trusted", "address");
+
     public AddressPolicy(String name, List<String> allow, List<String> deny) {
         this(name, allow, deny, REFRESH);
     }
@@ -24,8 +29,18 @@ public record AddressPolicy(String name, List<String> allow, List<String> deny, 
         deny = List.copyOf(deny);
     }
 
+    @Override
+    public List<String> networks() {
+        return Stream.concat(allow.stream(), deny.stream()).toList();
+    }
+
     public static boolean isUrl(String entry) {
         return entry.regionMatches(true, 0, "http://", 0, 7) || entry.regionMatches(true, 0, "https://", 0, 8);
+    }
+
+    /** Whether the entry names a list of networks. */
+    public static boolean isList(String entry) {
+        return entry.startsWith("file:") || isDownloaded(entry);
     }
 
     public static boolean isDownloaded(String entry) {

@@ -136,6 +136,11 @@ public interface Policy {
         }
     }
 
+    /** The entries of its fields with networks, some of which may name lists. */
+    default List<String> networks() {
+        return List.of();
+    }
+
     /** The parts of the key that it counts requests by. They are checked against the route. */
     default List<RequestKey> requestKeys() {
         return List.of();
@@ -507,6 +512,11 @@ public interface Policy {
      */
     record Maintenance(String name, boolean enabled, List<String> allow, Duration retryAfter, String message)
             implements Policy {
+        @Override
+        public List<String> networks() {
+            return allow;
+        }
+
         public Maintenance {
             allow = List.copyOf(allow);
         }

@@ -304,6 +304,13 @@ public record Route(
                     otherHosts, otherPath, methods, headers, query, listeners, cookies, pathRegex, priority, extras);
         }
 
+        /** The files and URLs among its addresses, also among the negated ones. */
+        public Stream<String> addressLists() {
+            return Stream.concat(
+                    extras.addresses().stream().filter(AddressPolicy::isList),
+                    extras.not().stream().flatMap(Match::addressLists));
+        }
+
         /** The number of conditions other than those for host, path, method, listener and site. */
         public int fieldCount() {
             return headers.size() + query.size() + cookies.size() + extras.conditionCount();

@@ -9,16 +9,17 @@ import java.util.stream.Stream;
 
 /** Reads the policy {@code address}. */
 public final class AddressPolicyReader {
-    static final ValueType<String> NETWORKS = ValueType.of(
-            AddressPolicyReader::networks,
-            ValueParsers.NETWORK + ", or file:PATH of a list of them",
-            ValueTypes.NETWORK_SYNTAX,
-            ValueTypes.FILE_SYNTAX);
-
-    private static final ValueType<String> CLIENTS = GeoReader.withEntries(NETWORKS.parsedBy(
+    /** The type of every field with networks. */
+    public static final ValueType<String> NETWORKS = ValueType.of(
                     AddressPolicyReader::networksOrUrl,
-                    NETWORKS.expected() + ", or its URL without a user, or env:NAME of its URL")
-            .also(new Syntax.Text("URL, `env:NAME`", "(?:[Hh][Tt][Tt][Pp][Ss]?://|env:).+")));
+                    ValueParsers.NETWORK
+                            + ", or file:PATH of a list of them, or its URL without a user, or env:NAME of its URL",
+                    ValueTypes.NETWORK_SYNTAX,
+                    ValueTypes.FILE_SYNTAX)
+            .also(new Syntax.Text("URL, `env:NAME`", "(?:[Hh][Tt][Tt][Pp][Ss]?://|env:).+"));
+
+    /** For the fields that select clients by their location too. */
+    static final ValueType<String> CLIENTS = GeoReader.withEntries(NETWORKS);
 
     public static final PolicyKind<AddressPolicy> KIND = PolicyKind.of(
                     "address",
@@ -66,7 +67,7 @@ public final class AddressPolicyReader {
         return AddressPolicy.isUrl(text) ? ServerUrls.any(text).map(Object::toString) : networks(text);
     }
 
-    static Optional<String> networks(String text) {
+    private static Optional<String> networks(String text) {
         boolean file = text.startsWith("file:");
         return file ? ValueParsers.secretRef(text).map(Object::toString) : ValueParsers.network(text);
     }

@@ -141,7 +141,7 @@ public final class ConfigText {
         if (!(value instanceof SyntaxNode.Mapping mapping)) {
             String text = SyntaxNodes.text(value);
             boolean listWithKey =
-                    (field.equals("allow") || field.equals("deny")) && AddressPolicy.isUrl(text) && text.contains("?");
+                    AddressPolicy.FIELDS.contains(field) && AddressPolicy.isUrl(text) && text.contains("?");
             return listWithKey ? hidden(value) : value;
         }
         // The rules of API versions have the name in `at`, and the list form of conditions in `name`.

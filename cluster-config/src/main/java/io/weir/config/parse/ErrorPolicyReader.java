@@ -113,7 +113,7 @@ public final class ErrorPolicyReader {
                 name,
                 fields.about("Whether maintenance is on, unless the admin API has switched it.")
                         .flag("enabled", true),
-                fields.about("Clients in these networks are served as usual. A file has a list of networks.")
+                fields.about("Clients in these networks are served as usual. A file or URL has a list of networks.")
                         .words("allow", AddressPolicyReader.NETWORKS),
                 fields.about("Sent to clients in `Retry-After`.")
                         .duration("retry-after", Duration.ZERO, Duration.ofSeconds(1)),

@@ -56,9 +56,10 @@ final class ListenerReader {
                 address,
                 limits.map(ListenerReader::limits).orElse(ListenerLimits.DEFAULT),
                 withMaxAge(timeouts.map(ListenerReader::timeouts).orElse(ListenerTimeouts.DEFAULT), fields),
-                fields.about("The networks of the proxies whose `X-Forwarded-*` and PROXY headers"
-                                + " are believed. `Forwarded` (RFC 7239) is not supported.")
-                        .words("trusted", ValueTypes.NETWORK),
+                fields.about(
+                                "The networks of the proxies whose `X-Forwarded-*` and PROXY headers"
+                                        + " are believed, or [lists](reference/policies/address.md#lists) of them. `Forwarded` (RFC 7239) is not supported.")
+                        .words("trusted", AddressPolicyReader.NETWORKS),
                 tls,
                 tcp,
                 ProxyProtocolReader.accepts(fields),

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 
 /** Reads one of {@code routes}. */
 final class RouteReader {
-    private static final ValueType<String> CLIENTS = GeoReader.withEntries(ValueTypes.NETWORK);
     private static final int MAX_PRIORITY = 1_000_000;
     private static final int MAX_RANK = 1_000_000_000;
     /** A {@code not} within a {@code not} is a second condition for one field. */
@@ -199,10 +198,10 @@ final class RouteReader {
                         "sites",
                         ValueTypes.NAME.expecting("a site's name")),
                 fields.about(
-                                "The networks or [countries](reference/geo.md) in which the [client's"
+                                "The networks, [lists](reference/policies/address.md#lists) or [countries](reference/geo.md) in which the [client's"
                                         + " address](reference/listeners.md#client-address) must be.",
                                 "every client")
-                        .oneOrMore("address", CLIENTS),
+                        .oneOrMore("address", AddressPolicyReader.CLIENTS),
                 fields.about(
                                 "The scheme of the request. Behind a `trusted`"
                                         + " proxy, `X-Forwarded-Proto` counts too.",

@@ -8,9 +8,11 @@ import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.routing.FormerRouteTable;
 import io.weir.node.routing.SnapshotCompiler;
+import io.weir.node.state.Occasion;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.WatchedFiles;
+import io.weir.policy.api.StagingException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -32,7 +34,7 @@ final class GatewayStager implements Stager {
 
     private final NodeCertificates certificates;
     private final InstantSource clock;
-    private final NodeContext.RevisionCheck checks;
+    private final NodeContext node;
     private final SnapshotCompiler compiler;
     private final DataPlane dataPlane;
     private final Snapshots snapshots;
@@ -51,7 +53,7 @@ final class GatewayStager implements Stager {
 
     GatewayStager(
             NodeCertificates certificates,
-            NodeContext.RevisionCheck checks,
+            NodeContext node,
             SnapshotCompiler compiler,
             DataPlane dataPlane,
             Snapshots snapshots,
@@ -59,7 +61,7 @@ final class GatewayStager implements Stager {
             InstantSource clock) {
         this.clock = clock;
         this.certificates = certificates;
-        this.checks = checks;
+        this.node = node;
         this.compiler = compiler;
         this.dataPlane = dataPlane;
         this.snapshots = snapshots;
@@ -67,11 +69,12 @@ final class GatewayStager implements Stager {
     }
 
     @Override
-    public CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, boolean decided) {
+    public CompletionStage<Staged> stage(
+            long revision, String documentHash, GatewayConfig document, Occasion occasion) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    checks.check(document, decided);
-                    return prepare(revision, documentHash, document, decided);
+                    node.checkRevision(document, snapshots.current().document(), occasion);
+                    return prepare(revision, documentHash, document, occasion);
                 },
                 blocking);
     }
@@ -129,18 +132,37 @@ final class GatewayStager implements Stager {
         pending.forEach(Staged::discard);
     }
 
-    private synchronized Staged prepare(long revision, String documentHash, GatewayConfig document, boolean decided) {
+    private synchronized Staged prepare(long revision, String documentHash, GatewayConfig document, Occasion occasion) {
         if (ended) {
             throw new IllegalStateException("this node joins the cluster again");
         }
-        NodeCertificates.Staged loaded = certificates.stage(document, decided);
+        NodeCertificates.Staged loaded = certificates.stage(document, occasion);
         try {
             WatchedFiles read = new WatchedFiles();
-            Snapshot snapshot = read.recording(() -> compiler.compile(revision, documentHash, document));
-            return staged(loaded, snapshot, read, dataPlane.stage(snapshot.listeners()));
+            Snapshot snapshot;
+            try {
+                snapshot = read.recording(() -> compiler.compile(revision, documentHash, document));
+            } catch (StagingException e) {
+                if (files.changedSinceUse().isEmpty() || compilesLive()) {
+                    throw e;
+                }
+                read = files.withPreviousContents();
+                snapshot = read.recording(() -> compiler.compile(revision, documentHash, document));
+            }
+            return staged(loaded, snapshot, read, dataPlane.stage(snapshot));
         } catch (RuntimeException e) {
             loaded.discard();
             throw e;
+        }
+    }
+
+    /** If not, its files have become unusable, which is no reason to reject a change. */
+    private boolean compilesLive() {
+        try {
+            compiler.compileCandidate(snapshots.current().document());
+            return true;
+        } catch (StagingException e) {
+            return false;
         }
     }
 
@@ -159,7 +181,7 @@ final class GatewayStager implements Stager {
                 snapshots.formerRoutes =
                         FormerRouteTable.after(snapshots.formerRoutes, before, snapshot, clock.millis());
                 files = read;
-                unused = List.of();
+                unused = read.substituted();
                 pending.remove(this);
             }
 

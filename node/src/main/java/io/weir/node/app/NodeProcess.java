@@ -183,6 +183,7 @@ final class NodeProcess {
                             new NetworkMemory(NetworkBudget.bytes(), loops),
                             NodeCapacity.ofProcess(),
                             settings.maxLag(),
+                            settings.shutdownGrace(),
                             scope.clock(),
                             scope.timers()),
                     snapshots,

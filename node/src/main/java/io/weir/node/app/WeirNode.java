@@ -373,13 +373,14 @@ final class WeirNode implements RejoinLoop.Node {
             TlsResources tls)
             throws IOException {
         NodeCertificates certificates = keys.certificates();
-        ConfigFiles files = new ConfigFiles(LocalSecrets.folder(settings), WatchedFiles::onRead);
-        Secrets secrets = ref -> {
-            if (ref.kind() == SecretRef.Kind.FILE) {
-                WatchedFiles.onRead(files.folder().resolve(ref.name()));
-            }
-            return keys.secrets().read(ref);
-        };
+        ConfigFiles files = new ConfigFiles(
+                LocalSecrets.folder(settings),
+                WatchedFiles::onRead,
+                (path, read) -> WatchedFiles.read(path, read::get));
+        Secrets secrets = ref -> ref.kind() == SecretRef.Kind.FILE
+                ? WatchedFiles.read(
+                        files.folder().resolve(ref.name()), () -> keys.secrets().read(ref))
+                : keys.secrets().read(ref);
         ExecutionContextExecutor blocking = own.system().dispatchers().lookup(DispatcherSelector.blocking());
         BackendTlsCompiler backendTls = new BackendTlsCompiler(tls, blocking);
         watchFiles(own, "backend-tls-files", FILE_POLL_INTERVAL, backendTls::refresh);
@@ -397,11 +398,13 @@ final class WeirNode implements RejoinLoop.Node {
                 files,
                 CryptoWorkers.start(),
                 node.services()));
-        GatewayStager stager = new GatewayStager(
-                certificates, node::checkRevision, compiler, dataPlane, snapshots, blocking, process.scope.clock());
+        GatewayStager stager =
+                new GatewayStager(certificates, node, compiler, dataPlane, snapshots, blocking, process.scope.clock());
         StoredConsumers stored = node.get(StoredConsumers.class);
         watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
         node.addWarning(stager::warning);
+        node.addWarnings(dataPlane::tlsProblems);
+        node.addWarnings(backendTls::problems);
         forgetRemoved(own, stored);
         own.beforeLeaving("drain", () -> {
             control.beforeDrain();
@@ -521,6 +524,7 @@ final class WeirNode implements RejoinLoop.Node {
         }
         boolean serving = lifecycle.isServing();
         lifecycle.stopping();
+        process.dataPlane().ifPresent(DataPlane::announceStop);
         own.announceStop();
         onStop.run();
         Duration delay = settings.shutdownDelay();

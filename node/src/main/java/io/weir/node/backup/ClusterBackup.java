@@ -141,7 +141,7 @@ public final class ClusterBackup implements BackupService {
         /** Changes nothing. Blocks. */
         Restore(Map<String, Map<String, String>> live, Backup backup, AdminCaller caller, boolean dryRun) {
             this.dryRun = dryRun;
-            origin = new ConfigService.Origin(
+            origin = ConfigService.Origin.ofRollback(
                     caller.name(), "restored revision " + backup.revision() + " from " + backup, false);
             RestorePlan.Target target = new RestorePlan.Target(sealer, caller.name());
             String text;

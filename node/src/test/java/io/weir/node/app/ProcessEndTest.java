@@ -52,10 +52,10 @@ class ProcessEndTest {
             HttpRequest request = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + cluster.dataPort(0) + "/note"))
                     .build();
-            assertThat(HttpClient.newHttpClient()
-                            .send(request, HttpResponse.BodyHandlers.ofString())
-                            .body())
-                    .isEqualTo("hello");
+            HttpResponse<String> response =
+                    HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+            assertThat(response.body()).isEqualTo("hello");
+            assertThat(response.headers().firstValue("Connection")).contains("close");
             assertThat(cluster.node(0).isAlive()).isTrue();
         }
     }

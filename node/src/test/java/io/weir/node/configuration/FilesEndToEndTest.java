@@ -3,14 +3,18 @@ package io.weir.node.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.EmbeddedCluster;
+import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +91,46 @@ class FilesEndToEndTest {
             Files.writeString(included, "SecAction \"id:2,phase:1,pass,nolog\"\n");
             Await.until(() -> status(cluster), () -> !status(cluster).contains("cannot be used"));
             Await.until(() -> "the new rule", () -> body(cluster, 0).equals("first"));
+        }
+    }
+
+    @Test
+    void aChangeAndARollbackPassBesideBrokenFilesAndExpiredCertificates() throws IOException {
+        TestCa ca = TestCa.root("files");
+        Instant now = Instant.now();
+        ca.leaf("a.test")
+                .valid(now.minusSeconds(60), now.plusSeconds(3600))
+                .issue()
+                .write(folder, "brief");
+        ca.leaf("a.test").issue().write(folder, "lasting");
+        Path page = Files.writeString(folder.resolve("page.html"), "old page");
+        String first =
+                """
+                weir: 1
+                certificates: [{ name: a, chain: "file:brief.pem", key: "file:brief.key" }]
+                listeners: [{ name: public, address: "127.0.0.1:@PORT@", policies: [pages] }]
+                policies: [{ name: pages, errors: { pages: [{ status: [404], body: "file:page.html" }] } }]
+                routes: [{ name: one, match: { path: /one }, respond: { body: first } }]
+                """;
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 2, first)) {
+            cluster.clock.setTo(now.plusSeconds(7200));
+            Files.delete(page);
+
+            HttpResponse<String> changed = cluster.tryPut(0, cluster.document(first.replace("first", "second")));
+            assertThat(changed.body()).contains("certificate a: expired at");
+            assertThat(changed.statusCode()).isEqualTo(200);
+            assertThat(status(cluster)).contains("page.html] cannot be used");
+            assertThat(cluster.tryPut(0, cluster.document(first.replace("page.html", "other.html")))
+                            .body())
+                    .contains("other.html");
+
+            cluster.put(0, cluster.document(first.replace("brief.", "lasting.")));
+            assertThat(cluster.tryPut(0, cluster.document(first)).statusCode()).isEqualTo(409);
+            TestCli.run(cluster, folder, folder.resolve("admin-token"), 0, "rollback");
+            assertThat(cluster.get(1, "/v1/config")).contains("brief.pem");
+
+            Files.writeString(page, "new page");
+            Await.until(() -> status(cluster), () -> !status(cluster).contains("cannot be used"));
         }
     }
 

@@ -5,16 +5,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reads the local files that a configuration references ({@code file:PATH}) during staging.
  *
  * @param folder the base for relative paths: the directory of the node's configuration file
  * @param onRead called before a file is read, so that it can be watched
+ * @param contents gets a file and what reads it. It may return earlier contents instead
  */
-public record ConfigFiles(Path folder, Consumer<Path> onRead) {
+public record ConfigFiles(Path folder, Consumer<Path> onRead, BiFunction<Path, Supplier<byte[]>, byte[]> contents) {
     private static final String SCHEME = "file:";
+
+    public ConfigFiles(Path folder, Consumer<Path> onRead) {
+        this(folder, onRead, (path, read) -> read.get());
+    }
 
     public ConfigFiles(Path folder) {
         this(folder, path -> {});
@@ -34,6 +41,10 @@ public record ConfigFiles(Path folder, Consumer<Path> onRead) {
     public byte[] read(String reference, int maxBytes) {
         Path path = path(reference);
         onRead.accept(path);
+        return contents.apply(path, () -> read(reference, path, maxBytes));
+    }
+
+    private static byte[] read(String reference, Path path, int maxBytes) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {

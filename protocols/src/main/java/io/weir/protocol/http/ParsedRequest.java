@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The standard {@link RequestHead}, parsed from bytes. Reused across requests; not thread-safe. */
 public final class ParsedRequest implements RequestHead {
     private static final byte[] HTTPS = Octets.ascii("https");
+    private static final byte[] WSS = Octets.ascii("wss");
 
     private String site = "";
     private boolean overTls;
@@ -37,6 +38,8 @@ public final class ParsedRequest implements RequestHead {
 
     private ClientLocation.@Nullable Locator locator;
 
+    private @Nullable ClientLists lists;
+
     /** Of this request, once it was asked for. */
     private @Nullable ClientLocation location;
 
@@ -44,6 +47,11 @@ public final class ParsedRequest implements RequestHead {
     private @Nullable LookUp lastLookUp;
 
     private record LookUp(ClientLocation.Locator locator, int version, byte[] address, ClientLocation found) {}
+
+    /** The lists of networks of a revision. */
+    public interface ClientLists {
+        boolean contains(String entry, byte[] address);
+    }
 
     /** Selects headers by the name in {@code buffer[start, end)}. */
     public interface NameTest {
@@ -125,10 +133,31 @@ public final class ParsedRequest implements RequestHead {
         HeaderTable table = headers();
         for (int field = 0; field < table.count(); field++) {
             if (table.known(field) == KnownHeader.X_FORWARDED_PROTO) {
-                return table.valueIs(field, HTTPS);
+                return isSecureScheme(table.valueStart(field), table.valueEnd(field));
             }
         }
         return false;
+    }
+
+    /**
+     * Traefik writes {@code wss} for a WebSocket. A chain of proxies may write a list, whose start can be the client's own word, so all
+     * of its elements must be secure.
+     */
+    private boolean isSecureScheme(int start, int end) {
+        byte[] bytes = buffer();
+        int from = start;
+        for (int i = start; i <= end; i++) {
+            if (i == end || bytes[i] == ',') {
+                while (from < i && bytes[from] == ' ') {
+                    from++;
+                }
+                if (!Octets.equalsIgnoreCase(bytes, from, i, HTTPS) && !Octets.equalsIgnoreCase(bytes, from, i, WSS)) {
+                    return false;
+                }
+                from = i + 1;
+            }
+        }
+        return true;
     }
 
     /** The client behind a trusted proxy. {@code address} is kept, not copied. */
@@ -142,9 +171,19 @@ public final class ParsedRequest implements RequestHead {
         location = null;
     }
 
+    public void useLists(ClientLists ofRevision) {
+        lists = ofRevision;
+    }
+
+    @Override
+    public boolean isClientIn(String list) {
+        return lists != null && lists.contains(list, clientAddress);
+    }
+
     /** For a repetition of {@code first}, whose response is stored under the location that it had. */
     public void locateAs(ParsedRequest first) {
         locator = first.locator;
+        lists = first.lists;
         location = first.location;
     }
 

@@ -93,6 +93,11 @@ public interface RequestHead {
         return ClientLocation.NOWHERE;
     }
 
+    /** Whether the client's address is in the file or URL that a route names by this entry. */
+    default boolean isClientIn(String list) {
+        return false;
+    }
+
     /** Name of the listener that the connection came in on. */
     String listener();
 

@@ -35,12 +35,18 @@ public interface ConfigService {
      * @param retries after {@link Outcome.Stale} the caller proposes again at once, if only the live configuration; other nodes wait for that
      * @param waited counts against the deadline
      * @param patience how long it may wait for the changes of other nodes without using up its deadline
+     * @param restores whether it brings back an earlier revision
      */
-    record Origin(String author, String message, boolean retries, Duration waited, Duration patience) {
+    record Origin(
+            String author, String message, boolean retries, Duration waited, Duration patience, boolean restores) {
         public static final String AUTOMATIC_ROLLBACK = "automatic rollback";
 
         public Origin(String author, String message, boolean retries) {
-            this(author, message, retries, Duration.ZERO, Duration.ZERO);
+            this(author, message, retries, Duration.ZERO, Duration.ZERO, false);
+        }
+
+        public static Origin ofRollback(String author, String message, boolean retries) {
+            return new Origin(author, message, retries, Duration.ZERO, Duration.ZERO, true);
         }
     }
 

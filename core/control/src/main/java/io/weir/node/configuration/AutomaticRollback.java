@@ -184,7 +184,7 @@ final class AutomaticRollback {
                         next,
                         OptionalLong.of(live.revision()),
                         false,
-                        new ConfigService.Origin(ConfigService.Origin.AUTOMATIC_ROLLBACK, message, retries))
+                        ConfigService.Origin.ofRollback(ConfigService.Origin.AUTOMATIC_ROLLBACK, message, retries))
                 .toCompletableFuture()
                 .join();
         if (pending && outcome instanceof Outcome.Accepted) {

@@ -227,11 +227,13 @@ public final class ConfigChanges {
             return;
         }
         boolean retries = options.revision().isEmpty() && attempt < MAX_ATTEMPTS;
+        boolean restores = batch.get(0).change.undoesAfter().isPresent();
         Outcome outcome = config.put(
                         next.get(),
                         OptionalLong.of(options.revision().orElse(base.revision())),
                         options.dryRun(),
-                        new ConfigService.Origin(options.caller().name(), options.message(), retries, waited, patience))
+                        new ConfigService.Origin(
+                                options.caller().name(), options.message(), retries, waited, patience, restores))
                 .toCompletableFuture()
                 .join();
         if (outcome instanceof Outcome.Accepted accepted) {

@@ -9,6 +9,7 @@ import io.weir.node.configuration.RevisionStaging.StagedRevision;
 import io.weir.node.log.Change;
 import io.weir.node.log.Position;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.state.Occasion;
 import io.weir.node.support.Failures;
 import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.StagingException;
@@ -68,8 +69,16 @@ final class ConfigFollower {
     /**
      * @param base a position of the log that includes the parent of the revision
      * @param change from the text of the parent; null if it is large, and the text has to be fetched from the proposer
+     * @param restores see {@link Occasion#ROLLBACK}
      */
-    record Stage(ConfigMark mark, Position base, String proposer, @Nullable Change change, int length, long millis) {}
+    record Stage(
+            ConfigMark mark,
+            Position base,
+            String proposer,
+            @Nullable Change change,
+            int length,
+            long millis,
+            boolean restores) {}
 
     /** @param rejected the node cannot use the revision; otherwise a reason only says why it has not staged it */
     record Verdict(boolean rejected, String reason) {
@@ -210,7 +219,7 @@ final class ConfigFollower {
         }
         release();
         return CompletableFuture.completedFuture(next)
-                .thenCompose(decided -> staging.stage(decided.mark(), decided.text(), true));
+                .thenCompose(decided -> staging.stage(decided.mark(), decided.text(), Occasion.DECIDED));
     }
 
     /** For the history. The log has the revision in any case. */
@@ -241,7 +250,7 @@ final class ConfigFollower {
         long endNanos = log.clock().nanos() + left.plus(CANDIDATE_GRACE).toNanos();
         return log.await(request.base(), left)
                 .thenComposeAsync(reached -> text(request), blocking)
-                .thenCompose(text -> step(() -> hold(request.mark(), text, endNanos)))
+                .thenCompose(text -> step(() -> hold(request, text, endNanos)))
                 .handle((held, failure) -> failure == null
                         ? Verdict.STAGED
                         : new Verdict(Failures.unwrap(failure) instanceof StagingException, reason(failure)));
@@ -278,20 +287,23 @@ final class ConfigFollower {
                         .thenCompose(slice -> fetch(request, text.append(slice)));
     }
 
-    private CompletionStage<Void> hold(ConfigMark mark, String text, long endNanos) {
+    private CompletionStage<Void> hold(Stage request, String text, long endNanos) {
+        ConfigMark mark = request.mark();
         if (log.clock().isMissed(log.clock().nanos() - endNanos)
                 || logged.mark().number() >= mark.number()) {
             throw new IllegalStateException("the change is over");
         }
         release();
-        return staging.stage(mark, text, false).thenAccept(held -> {
-            candidate = Optional.of(held);
-            // The proposer may die, and the candidate holds ports.
-            log.clock()
-                    .onDeadline(
-                            Duration.ofNanos(Math.max(1, endNanos - log.clock().nanos())),
-                            () -> step(() -> discard(mark)));
-        });
+        return staging.stage(mark, text, request.restores() ? Occasion.ROLLBACK : Occasion.CHANGE)
+                .thenAccept(held -> {
+                    candidate = Optional.of(held);
+                    // The proposer may die, and the candidate holds ports.
+                    log.clock()
+                            .onDeadline(
+                                    Duration.ofNanos(
+                                            Math.max(1, endNanos - log.clock().nanos())),
+                                    () -> step(() -> discard(mark)));
+                });
     }
 
     /** Compares the whole mark: the same text may be proposed again. */

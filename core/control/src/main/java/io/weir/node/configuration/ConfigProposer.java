@@ -119,11 +119,13 @@ final class ConfigProposer {
     }
 
     private static Stream<String> sources(GatewayConfig document) {
-        Stream<String> lists = document.policies().stream()
-                .flatMap(policy -> policy instanceof AddressPolicy address
-                        ? Stream.concat(address.allow().stream(), address.deny().stream())
-                        : Stream.empty())
-                .filter(entry -> entry.startsWith("file:") || AddressPolicy.isDownloaded(entry));
+        Stream<String> lists = Stream.of(
+                        document.policies().stream().flatMap(policy -> policy.networks().stream()),
+                        document.listeners().stream().flatMap(listener -> listener.trusted().stream()),
+                        document.routes().stream()
+                                .flatMap(route -> route.match().addressLists()))
+                .flatMap(entries -> entries)
+                .filter(AddressPolicy::isList);
         return Stream.concat(lists, document.defaults().geo().databases().stream());
     }
 
@@ -230,7 +232,8 @@ final class ConfigProposer {
                     calls.self(),
                     change.text().length() <= MAX_CHANGE_CHARACTERS ? change : null,
                     text.length(),
-                    left().toMillis());
+                    left().toMillis(),
+                    proposal.origin().restores());
             Duration patience = left().multipliedBy(3).dividedBy(4);
             return calls.gather(node -> stage(node, request, node.equals(calls.self()) ? left() : patience))
                     .thenCompose(verdicts -> obstacle(verdicts.byNode(), mark)

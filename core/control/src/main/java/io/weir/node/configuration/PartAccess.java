@@ -159,7 +159,7 @@ public final class PartAccess {
             for (PartText.Item item : part.items(section)) {
                 if (section.equals("upstreams")
                         || item.json().contains("\"root\"")
-                        || section.equals("policies") && item.json().contains("://")
+                        || item.json().contains("://")
                         || REFERENCES.stream().anyMatch(item.json()::contains)) {
                     Set<String> own = new TreeSet<>();
                     collect(item.value(), section, own);
@@ -189,7 +189,9 @@ public final class PartAccess {
         String text = SyntaxNodes.text(value);
         if (REFERENCES.stream().anyMatch(text.strip()::startsWith)
                 || field.equals("routes.files.root")
-                || field.startsWith("policies.address.") && AddressPolicy.isUrl(text)
+                || AddressPolicy.isUrl(text)
+                        && !field.startsWith("upstreams.")
+                        && AddressPolicy.FIELDS.contains(field.substring(field.lastIndexOf('.') + 1))
                 || field.startsWith("upstreams.") && field.endsWith(".tls.certificate")) {
             found.add(text + " in " + field.replace("endpoints.address", "endpoints"));
         }

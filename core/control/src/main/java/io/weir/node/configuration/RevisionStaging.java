@@ -9,6 +9,7 @@ import io.weir.config.parse.RevisionReader;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.config.size.MemoryEstimate;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.state.Occasion;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
@@ -92,13 +93,13 @@ final class RevisionStaging {
     }
 
     /** Blocks. See {@link Stager#stage}. */
-    CompletionStage<StagedRevision> stage(ConfigMark mark, String text, boolean decided) {
+    CompletionStage<StagedRevision> stage(ConfigMark mark, String text, Occasion occasion) {
         GatewayConfig document = read(mark, text);
         MemoryEstimate need = MemoryEstimate.of(document, text.length());
         need.rejectionReason(liveNeed, heapBytes).ifPresent(reason -> {
             throw new StagingException(reason);
         });
-        return stager.stage(mark.number(), mark.hash(), document, decided)
+        return stager.stage(mark.number(), mark.hash(), document, occasion)
                 .thenApply(staged -> new StagedRevision(mark, new Configuration(text, document), need, staged));
     }
 

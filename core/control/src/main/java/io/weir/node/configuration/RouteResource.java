@@ -1,5 +1,6 @@
 package io.weir.node.configuration;
 
+import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Api;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Route;
@@ -71,7 +72,10 @@ public final class RouteResource implements AdminExtension {
     private static List<String> conditions(Match.Extras extras, ConfigText.Secrets secrets) {
         List<String> all = new ArrayList<>();
         add(all, "site", extras.sites());
-        add(all, "address", extras.addresses());
+        add(
+                all,
+                "address",
+                extras.addresses().stream().map(AddressPolicy::shown).toList());
         extras.scheme().ifPresent(scheme -> all.add("scheme " + scheme));
         extras.uri().ifPresent(regex -> all.add("uri " + Match.REGEX + regex.pattern()));
         if (extras.strictMethods()) {

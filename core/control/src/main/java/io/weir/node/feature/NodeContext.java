@@ -9,11 +9,14 @@ import io.weir.node.state.ExchangeObservers;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeServices;
+import io.weir.node.state.Occasion;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
+import io.weir.policy.api.StagingException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -168,8 +171,27 @@ public final class NodeContext {
         revisionChecks.add(check);
     }
 
-    public void checkRevision(GatewayConfig document, boolean decided) {
-        revisionChecks.forEach(check -> check.check(document, decided));
+    /** What fails in the same way for the live revision lies outside the change, and does not reject it. */
+    public void checkRevision(GatewayConfig document, GatewayConfig live, Occasion occasion) {
+        for (RevisionCheck check : revisionChecks) {
+            try {
+                check.check(document, occasion == Occasion.DECIDED);
+            } catch (StagingException e) {
+                if (!failsAlike(check, live, e)) {
+                    throw e;
+                }
+                check.check(document, true);
+            }
+        }
+    }
+
+    private static boolean failsAlike(RevisionCheck check, GatewayConfig live, StagingException failure) {
+        try {
+            check.check(live, false);
+            return false;
+        } catch (StagingException e) {
+            return Objects.equals(e.getMessage(), failure.getMessage());
+        }
     }
 
     /** Runs the task when the node stops, after its last request and while it is still a member. It has 5 s. */

@@ -73,7 +73,8 @@ class ConfigConcurrencyTest {
             slow.hangs = false;
 
             // It would have one second, and the other change keeps the turn for four.
-            var origin = new ConfigService.Origin("test", "", false, Duration.ofSeconds(3), Duration.ofMinutes(1));
+            var origin =
+                    new ConfigService.Origin("test", "", false, Duration.ofSeconds(3), Duration.ofMinutes(1), false);
             Outcome patient = ConfigNodes.outcome(nodes.controls
                     .get(1)
                     .put(document("patient"), OptionalLong.empty(), false, origin)

@@ -1,6 +1,7 @@
 package io.weir.node.configuration;
 
 import io.weir.config.model.GatewayConfig;
+import io.weir.node.state.Occasion;
 import io.weir.policy.api.StagingException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +16,8 @@ public final class FakeStager implements Stager {
     final AtomicInteger discarded = new AtomicInteger();
 
     @Override
-    public CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, boolean decided) {
+    public CompletionStage<Staged> stage(
+            long revision, String documentHash, GatewayConfig document, Occasion occasion) {
         if (!refusal.isEmpty()) {
             return CompletableFuture.failedStage(new StagingException(refusal));
         }

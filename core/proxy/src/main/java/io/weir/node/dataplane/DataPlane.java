@@ -6,7 +6,6 @@ import io.netty.util.concurrent.EventExecutor;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
-import io.weir.config.model.Listener;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.dataplane.accept.ListenerSet;
@@ -99,11 +98,12 @@ public final class DataPlane implements EndpointObservations, Probes {
                     endpoint -> ejectionListeners.forEach(listener -> listener.accept(endpoint)),
                     settings.clock);
             loop.start(settings.maxLag, settings.timers);
-            traffic.add(new LoopExchanges(loop, gates, tls.certificates(), maxRequests / settings.loops));
+            traffic.add(
+                    new LoopExchanges(loop, gates, tls.certificates(), maxRequests / settings.loops, settings.grace));
         }
         traffic.forEach(one -> sockets.onScarcity(one.pools()::closeSomeIdle));
-        fronts = new ListenerTlsManager(tls);
-        listeners = new ListenerSet(traffic, settings.portOffset, fronts);
+        fronts = new ListenerTlsManager(tls, this::reviewConnections);
+        listeners = new ListenerSet(traffic, settings.portOffset, fronts, this::reviewConnections);
         follow(snapshots);
     }
 
@@ -113,7 +113,7 @@ public final class DataPlane implements EndpointObservations, Probes {
      */
     public void attach(Snapshots snapshots, TlsResources nextTls) {
         tls = nextTls;
-        fronts = new ListenerTlsManager(nextTls);
+        fronts = new ListenerTlsManager(nextTls, this::reviewConnections);
         listeners.setTls(fronts);
         ejectionListeners.clear();
         onEachLoop(one -> one.setCertificates(nextTls.certificates()));
@@ -130,6 +130,10 @@ public final class DataPlane implements EndpointObservations, Probes {
         snapshots.onRemoval(inUse -> onEachLoop(one -> one.retain(inUse)));
     }
 
+    private void reviewConnections() {
+        onEachLoop(one -> one.connections().review());
+    }
+
     private void onEachLoop(Consumer<LoopExchanges> task) {
         for (LoopExchanges one : traffic) {
             EventLoop events = one.loop().events();
@@ -142,6 +146,7 @@ public final class DataPlane implements EndpointObservations, Probes {
     /**
      * @param loops event loops, usually one per core
      * @param portOffset added to each listener's port
+     * @param grace how long the connections of a removed listener may stay
      */
     public record Settings(
             Transport transport,
@@ -150,6 +155,7 @@ public final class DataPlane implements EndpointObservations, Probes {
             NetworkMemory memory,
             NodeCapacity capacity,
             Duration maxLag,
+            Duration grace,
             NodeClock clock,
             PeriodicWork timers) {}
 
@@ -220,9 +226,14 @@ public final class DataPlane implements EndpointObservations, Probes {
         return fronts.refresh();
     }
 
+    /** What is wrong with the listeners' files for client certificates. Any thread. */
+    public List<String> tlsProblems() {
+        return fronts.problems();
+    }
+
     /** Opens the new sockets. Blocks; never call on an event loop. */
-    public ListenerSet.Staged stage(List<Listener> wanted) {
-        return listeners.stage(wanted);
+    public ListenerSet.Staged stage(Snapshot revision) {
+        return listeners.stage(revision.listeners(), revision.lists());
     }
 
     /** Whether a listener has open sockets for HTTP/3. */
@@ -277,6 +288,11 @@ public final class DataPlane implements EndpointObservations, Probes {
                 one -> one.loop().events().execute(() -> one.loop().channels().reset(endpoints)));
     }
 
+    /** Asks all clients to move to another node, and goes on accepting until {@link #drain}. Any thread. */
+    public void announceStop() {
+        onEachLoop(one -> one.connections().announceStop());
+    }
+
     /**
      * Stops accepting and completes when in-flight exchanges finish. Any that remain after {@code grace} are aborted.
      * Never call on an event loop.
@@ -288,7 +304,8 @@ public final class DataPlane implements EndpointObservations, Probes {
     /** @param tunnelGrace WebSockets are closed during its second half */
     public CompletionStage<Void> drain(Duration grace, Duration tunnelGrace) {
         listeners.close();
-        traffic.forEach(one -> one.loop().events().execute(() -> one.drain(tunnelGrace.toNanos())));
+        traffic.forEach(
+                one -> one.loop().events().execute(() -> one.connections().drain(tunnelGrace.toNanos())));
         CompletableFuture<Void> done = new CompletableFuture<>();
         awaitIdle(LoopExchanges::unfinished, System.nanoTime() + grace.toNanos(), done);
         // Requests that were cut off still have to be settled and counted.

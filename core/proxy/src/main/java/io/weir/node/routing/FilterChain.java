@@ -15,6 +15,7 @@ import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Webhook;
+import io.weir.node.networks.ListOpener;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.state.Callers;
@@ -82,6 +83,7 @@ final class FilterChain implements CoreModule.CoreGateway {
         opensAll = Set.copyOf(Guards.opens(policies.values()));
         services = ports.services()
                 .with(Callers.class, Callers.NONE)
+                .with(ListOpener.class, new ListOpener(this))
                 .with(
                         DataSources.OfRevision.class,
                         ports.services().get(DataSources.class).of(document));

@@ -15,6 +15,7 @@ import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
+import io.weir.node.networks.ListOpener;
 import io.weir.node.routing.decide.GuardedRoute;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.PathGuards;
@@ -110,6 +111,11 @@ final class RouteCompiler {
         document.routes().forEach(this::add);
         document.apis().forEach(this::add);
         sideRoutes.values().forEach(this::add);
+        chain.service(ListOpener.class)
+                .open(specs.stream()
+                        .flatMap(spec -> spec.match().addressLists())
+                        .distinct()
+                        .toList());
         plans.replaceAll(this::withSecrets);
         plans.replaceAll(SignedBodyFilter::addTo);
         Lookup lookup = previous != null && previous.lookup.specs.equals(specs)

@@ -5,6 +5,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
 import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
+import io.weir.node.networks.ListOpener;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HostResolver;
@@ -55,6 +56,8 @@ public final class SnapshotCompiler {
         Map<String, UpstreamPlan> upstreams = upstreams(document, chain);
         RouteCompiler.CompiledRouting routing = new RouteCompiler(document, upstreams, chain).compile(previous.get());
         previous = new WeakReference<>(routing);
+        ListOpener lists = chain.service(ListOpener.class);
+        document.listeners().forEach(listener -> lists.open(listener.trusted()));
         return new Snapshot(
                 revision,
                 documentHash,
@@ -64,6 +67,7 @@ public final class SnapshotCompiler {
                 upstreams,
                 tcp(document, upstreams),
                 chain.locator(),
+                lists.opened(),
                 chain.service(DataSources.OfRevision.class).used());
     }
 

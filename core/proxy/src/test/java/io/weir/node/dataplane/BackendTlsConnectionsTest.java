@@ -11,12 +11,14 @@ import io.weir.node.state.Probes;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -128,6 +130,69 @@ final class BackendTlsConnectionsTest {
             assertThat(gateway.backendHandshakes())
                     .as("no session of before is resumed")
                     .containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.FAILED, TlsHandshakeOutcome.FULL);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http/1.1", "h2"})
+    void connectionsAndSessionsEndWithTheCertificateOfTheBackend(String protocol) {
+        TestClock clock = new TestClock();
+        try (TestBackend backend = protocol.equals("h2")
+                        ? TestBackend.secure(SERVER, FrameBackend.saying("ok")::play)
+                                .agreeing("h2")
+                        : TestBackend.secure(SERVER, "ok");
+                TestGateway gateway = TestGateway.start(
+                        new TestCertificates().ports(clock),
+                        Documents.to(backend)
+                                .upstream(tls("") + ", protocol: " + protocol)
+                                .toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").status()).isEqualTo(200);
+            clock.setTo(GOOD.leaf().getNotAfter().toInstant().plusSeconds(1));
+            gateway.refreshBackendTls();
+
+            // The JDK verifies by its own clock, and so accepts the certificate again.
+            assertThat(client.get("/").status()).isEqualTo(200);
+            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.FULL);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BORINGSSL, shop_api, shop_api, 200",
+        "BORINGSSL, shop_api.internal, *.internal, 200",
+        "JDK, shop_api.internal, shop_api.internal, 200",
+        "BORINGSSL, shop_api, other_api, 502",
+        "JDK, shop_api, other_api, 502"
+    })
+    void namesThatDnsAllowsAreVerified(TlsEngine engine, String name, String covered, int status) {
+        try (TestBackend backend = TestBackend.secure(
+                        CA.trusting(CA.leaf("x").hosts(covered).issue()), "ok");
+                TestGateway gateway = TestGateway.start(
+                        new TestCertificates().ports(engine, TicketKeys.NODE_LOCAL),
+                        Documents.to(backend)
+                                .upstream(tls(", server-name: " + name))
+                                .toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").status()).isEqualTo(status);
+            assertThat(gateway.backendHandshakes()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aTrustFileThatIsGoneRejectsOnlyAChangeOfItsSettings() throws IOException {
+        try (TestBackend backend = TestBackend.secure(SERVER, "ok");
+                TestGateway gateway = TestGateway.single(document(backend));
+                WireClient client = gateway.client()) {
+            Files.delete(folder.resolve("ca.pem"));
+            gateway.change(Documents.to(backend)
+                    .upstream(tls("") + ", retry: { attempts: 0 }")
+                    .toString());
+            assertThat(client.get("/").status()).isEqualTo(200);
+            assertThatThrownBy(() -> gateway.change(Documents.to(backend)
+                            .upstream(tls(", profile: modern"))
+                            .toString()))
+                    .hasMessageContaining("ca.pem");
         }
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
+import io.weir.node.testkit.FrameClient;
+import io.weir.node.testkit.Http2Code;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The end of a node as its clients see it. */
@@ -97,6 +100,67 @@ final class DrainTest {
                     gateway.plane().drain(TestClock.OUT_OF_REACH).toCompletableFuture();
             until.countDown();
             assertThat(busy.toTheEnd()).isEqualTo("halfhalf");
+            drained.join();
+        }
+    }
+
+    @Test
+    void keptConnectionsAreAskedToMoveWhileNewOnesAreStillServed() {
+        try (TestBackend backend = TestBackend.saying("ok");
+                TestGateway gateway = TestGateway.start(Documents.to(backend)
+                        .listener("protocols: [http/1.1, h2c]")
+                        .toString());
+                WireClient kept = gateway.client();
+                WireClient ntlm = gateway.client();
+                FrameClient multiplexed = FrameClient.plain(gateway.address("public"))) {
+            assertThat(kept.get("/").field("Connection")).isEmpty();
+            assertThat(multiplexed.answer(multiplexed.get("/")).status()).isEqualTo(200);
+
+            gateway.plane().announceStop();
+            gateway.awaitLoops();
+
+            assertThat(kept.get("/").field("Connection")).contains("close");
+            assertThat(kept.isAtItsEnd()).isTrue();
+            assertThat(ntlm.get("/", "Authorization: NTLM AAAA\r\n").field("Connection"))
+                    .isEmpty();
+            assertThat(multiplexed.goneAway().code()).isEqualTo(Http2Code.NO_ERROR);
+            try (WireClient late = gateway.client();
+                    FrameClient lateMultiplexed =
+                            FrameClient.plain(gateway.address("public")).sync()) {
+                assertThat(late.get("/").field("Connection")).contains("close");
+                assertThat(lateMultiplexed
+                                .sync()
+                                .answer(lateMultiplexed.get("/"))
+                                .status())
+                        .isEqualTo(200);
+                assertThat(lateMultiplexed.goneAway().code()).isEqualTo(Http2Code.NO_ERROR);
+            }
+        }
+    }
+
+    /** Its client has not been told, so it sends the next request at once. */
+    @Test
+    void aConnectionWhoseResponseHadBegunGetsOneMoreRequest() {
+        CountDownLatch until = new CountDownLatch(1);
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n");
+                    until.await();
+                    connection.write("last").answerAll(request -> TestBackend.ok("next"));
+                });
+                TestGateway gateway = TestGateway.single(Documents.to(backend).toString());
+                WireClient busy = gateway.client().send(GET)) {
+            assertThat(busy.head().field("Connection")).isEmpty();
+            CompletableFuture<Void> drained =
+                    gateway.plane().drain(TestClock.OUT_OF_REACH).toCompletableFuture();
+            gateway.awaitLoops();
+            busy.send(GET);
+            until.countDown();
+
+            assertThat(busy.toTheEnd())
+                    .startsWith("last")
+                    .contains("Connection: close")
+                    .endsWith("next");
             drained.join();
         }
     }

@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
@@ -93,6 +94,33 @@ final class Http2BackendTlsTest {
             if (spoken.equals("HTTP/2")) {
                 assertThat(frames.request().fields()).containsEntry(":scheme", "https");
             }
+        }
+    }
+
+    @Test
+    void aWebSocketTakesHttp11IfTheEndpointHasNoneOverHttp2() {
+        FrameBackend frames = FrameBackend.saying("HTTP/2");
+        try (TestBackend backend = TestBackend.secure(CA.trusting(GOOD), connection -> {
+                            SSLSocket socket = (SSLSocket) connection.socket();
+                            socket.startHandshake();
+                            if (socket.getApplicationProtocol().equals("h2")) {
+                                frames.play(connection);
+                            } else {
+                                WebSocketBackend.accept(connection);
+                                connection.waitForTheEnd();
+                            }
+                        })
+                        .agreeing("h2", "http/1.1");
+                TestGateway gateway = gateway(backend, "auto");
+                WireClient first = gateway.client();
+                WireClient second = gateway.client();
+                WireClient client = gateway.client()) {
+            assertThat(first.send(WebSocketBackend.handshake("a", "/")).head().status())
+                    .isEqualTo(101);
+            assertThat(client.get("/").body()).isEqualTo("HTTP/2");
+            assertThat(second.send(WebSocketBackend.handshake("a", "/")).head().status())
+                    .isEqualTo(101);
+            assertThat(backend.accepted()).isEqualTo(3);
         }
     }
 

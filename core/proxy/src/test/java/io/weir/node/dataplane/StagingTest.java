@@ -41,8 +41,12 @@ final class StagingTest {
     }
 
     private static boolean accepts(int port) {
+        return accepts(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    private static boolean accepts(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1000);
+            socket.connect(address, 1000);
             return true;
         } catch (IOException refused) {
             return false;
@@ -71,7 +75,7 @@ final class StagingTest {
     }
 
     @EveryTransport
-    void aListenerThatIsGoneAcceptsNothingButServesWhatItHas(Transport transport) {
+    void aListenerThatIsGoneAcceptsNothingAndClosesItsConnections(Transport transport) {
         try (TestGateway gateway = TestGateway.start(transport, document("one", "public=0", "old=0"));
                 WireClient old = new WireClient(gateway.address("old"))) {
             int port = gateway.address("old").getPort();
@@ -79,7 +83,7 @@ final class StagingTest {
             gateway.change(document("two", "public=0"));
             assertThat(gateway.plane().listening()).containsOnlyKeys("public");
             assertRefused(port);
-            assertThat(body(old)).isEqualTo("two");
+            assertThat(old.isAtItsEnd()).isTrue();
         }
     }
 
@@ -96,6 +100,36 @@ final class StagingTest {
                     .hasMessageContaining("port " + taken.getLocalPort() + " is in use");
             assertRefused(free);
             assertThat(body(client)).isEqualTo("one");
+        }
+    }
+
+    @EveryTransport
+    void aListenerChangesItsAddressOnTheSamePort(Transport transport) {
+        String loopback = document("one", "public=" + freePort());
+        String everywhere = loopback.replace("127.0.0.1", "0.0.0.0");
+        try (TestGateway gateway = TestGateway.start(transport, loopback);
+                WireClient kept = gateway.client()) {
+            InetSocketAddress address = gateway.address("public");
+            InetSocketAddress other = new InetSocketAddress("127.0.0.2", address.getPort());
+            gateway.change(loopback.replace("127.0.0.1", "localhost"));
+            gateway.awaitLoops();
+            assertThat(kept.get("/").field("Connection"))
+                    .as("only the spelling has changed")
+                    .isEmpty();
+
+            gateway.change(everywhere);
+            assertThat(kept.isAtItsEnd()).isTrue();
+            ListenerSet.Staged staged = gateway.stage(loopback);
+            try (WireClient local = new WireClient(address);
+                    WireClient remote = new WireClient(other)) {
+                assertThat(body(local)).as("a staged address takes no clients").isEqualTo("one");
+                assertThat(body(remote)).isEqualTo("one");
+            }
+            staged.activate();
+            Await.until(() -> "only the loopback address is left", () -> !accepts(other));
+            try (WireClient local = new WireClient(address)) {
+                assertThat(body(local)).isEqualTo("one");
+            }
         }
     }
 

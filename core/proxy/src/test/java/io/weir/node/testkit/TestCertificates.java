@@ -66,6 +66,11 @@ public final class TestCertificates implements Certificates {
     }
 
     /** With these certificates; files by absolute paths. */
+    public TlsResources ports(InstantSource clock) {
+        return new TlsResources(
+                TlsEngine::best, this, TicketKeys.NODE_LOCAL, ref -> Files.readAllBytes(Path.of(ref.name())), clock);
+    }
+
     public TlsResources ports() {
         return ports(TlsEngine.best(), TicketKeys.NODE_LOCAL);
     }

@@ -112,6 +112,9 @@ public final class TestGateway implements AutoCloseable {
     /** The tests share a busy machine, so only a lag that they feign starts load shedding. */
     public static final Duration MAX_LAG = Duration.ofMinutes(1);
 
+    /** For the connections of a removed listener. It ends when a test advances the clock. */
+    public static final Duration GRACE = TestClock.OUT_OF_REACH;
+
     private record Resources(NetworkMemory memory, NodeCapacity capacity) {}
 
     /** With one loop, and its own limits. */
@@ -160,6 +163,7 @@ public final class TestGateway implements AutoCloseable {
                         resources.memory(),
                         resources.capacity(),
                         MAX_LAG,
+                        GRACE,
                         clock,
                         new PeriodicWork()),
                 snapshots,
@@ -375,7 +379,7 @@ public final class TestGateway implements AutoCloseable {
     public synchronized ListenerSet.Staged stage(String document) {
         Snapshot snapshot = filtered(compiler.compile(
                 ++revision, "", ConfigReader.read(document, "test.yaml").orThrow()));
-        ListenerSet.Staged sockets = plane.stage(snapshot.listeners());
+        ListenerSet.Staged sockets = plane.stage(snapshot);
         return new ListenerSet.Staged() {
             @Override
             public void activate() {
@@ -403,6 +407,7 @@ public final class TestGateway implements AutoCloseable {
                         plain.upstreams(),
                         plain.tcp(),
                         plain.locator(),
+                        plain.lists(),
                         plain.sources());
     }
 

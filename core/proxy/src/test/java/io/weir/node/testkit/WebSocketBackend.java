@@ -48,4 +48,10 @@ public final class WebSocketBackend {
             }
         }
     }
+
+    /** The request of a client. */
+    public static String handshake(String host, String path) {
+        return "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+                + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+    }
 }

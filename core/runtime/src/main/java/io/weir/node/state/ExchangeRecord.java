@@ -23,6 +23,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Null if the head could not be read. */
     public @Nullable RequestHead head;
 
+    /** A request that has only its client and its listener, if the head could not be read. */
+    public @Nullable RequestHead unread;
+
     public @Nullable RoutePlan route;
 
     /** Of a request without a route that had one until lately. */
@@ -183,6 +186,11 @@ public class ExchangeRecord implements FilterContext.Log {
         return isCutOff() ? 502 : grpcCode == null || status != 200 ? status : grpcCode.httpStatus();
     }
 
+    /** What has the client's address and the listener, also if the head could not be read. */
+    public @Nullable RequestHead sender() {
+        return head == null ? unread : head;
+    }
+
     /** The latency of a WebSocket or a stream ends with its head. Undefined if {@link #startNanos} is 0. */
     public long latencyNanos() {
         return (status == 101 || streamed && !stalled ? upstreamHeadNanos : endNanos) - startNanos;
@@ -215,6 +223,7 @@ public class ExchangeRecord implements FilterContext.Log {
         backendStatus = 0;
         upstreamCredentials = false;
         headFault = null;
+        unread = null;
         trace = null;
         traceExported = false;
         cache = null;

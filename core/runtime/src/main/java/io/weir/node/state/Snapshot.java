@@ -27,6 +27,7 @@ public record Snapshot(
         Map<String, UpstreamPlan> upstreams,
         Map<String, TcpPlan> tcp,
         Optional<ClientLocation.Locator> locator,
+        AddressLists lists,
         Map<String, DataSources.Used> sources) {
     public static final Snapshot EMPTY =
             new Snapshot(0, "", GatewayConfig.EMPTY, List.of(), Routing.NONE, Map.of(), Map.of());
@@ -39,7 +40,17 @@ public record Snapshot(
             Routing routing,
             Map<String, UpstreamPlan> upstreams,
             Map<String, TcpPlan> tcp) {
-        this(revision, documentHash, document, listeners, routing, upstreams, tcp, Optional.empty(), Map.of());
+        this(
+                revision,
+                documentHash,
+                document,
+                listeners,
+                routing,
+                upstreams,
+                tcp,
+                Optional.empty(),
+                AddressLists.NONE,
+                Map.of());
     }
 
     public Snapshot {

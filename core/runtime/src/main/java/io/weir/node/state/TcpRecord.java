@@ -52,7 +52,7 @@ public interface TcpRecord {
         BACKEND_RESET,
         /** The idle timeout expired. */
         IDLE,
-        /** The node is stopping. */
+        /** The node is stopping, or the listener is gone. */
         STOPPED,
         /** No endpoint could be reached. */
         CONNECT_FAILED,
@@ -63,6 +63,8 @@ public interface TcpRecord {
         /** No upstream matches the server name, or its absence. */
         NO_UPSTREAM,
         /** The client's first bytes were late or malformed. */
-        BAD_START
+        BAD_START,
+        /** The client's certificate was revoked or has expired. */
+        CREDENTIAL_ENDED
     }
 }

@@ -16,6 +16,28 @@ public final class WatchedFiles {
 
     private Map<Path, FileStamp> reported = new TreeMap<>();
     private Map<Path, FileStamp> seen = Map.of();
+    /** What the last recording that succeeded has read. */
+    private Map<Path, Contents> used = Map.of();
+
+    private Map<Path, Contents> reading = new TreeMap<>();
+    /** Read in place of the files by the next recording. */
+    private Map<Path, Contents> substitutes = Map.of();
+
+    private List<Path> substituted = List.of();
+
+    private static final class Contents {
+        final FileStamp stamp;
+        final byte[] bytes;
+
+        Contents(FileStamp stamp, byte[] bytes) {
+            this.stamp = stamp;
+            this.bytes = bytes;
+        }
+    }
+
+    public interface Reader<E extends Exception> {
+        byte[] read() throws E;
+    }
 
     /** Call before the file is read. */
     public void add(Path file) {
@@ -26,8 +48,16 @@ public final class WatchedFiles {
     public <T> T recording(Supplier<T> work) {
         RECORDING.set(this);
         try {
-            return work.get();
+            T result = work.get();
+            used = reading;
+            substituted = substitutes.keySet().stream()
+                    .filter(used::containsKey)
+                    .sorted()
+                    .toList();
+            return result;
         } finally {
+            reading = new TreeMap<>();
+            substitutes = Map.of();
             RECORDING.remove();
         }
     }
@@ -46,6 +76,42 @@ public final class WatchedFiles {
         if (recording != null) {
             recording.add(file);
         }
+    }
+
+    /** As {@link #onRead}. A recording also keeps the contents, for {@link #withPreviousContents}. */
+    public static <E extends Exception> byte[] read(Path file, Reader<E> reader) throws E {
+        WatchedFiles recording = RECORDING.get();
+        if (recording == null) {
+            return reader.read();
+        }
+        recording.add(file);
+        Contents contents = recording.substitutes.get(file);
+        if (contents == null) {
+            contents = new Contents(FileStamp.of(file), reader.read());
+        }
+        recording.reading.put(file, contents);
+        return contents.bytes.clone();
+    }
+
+    /** The files that differ from what the last successful recording has read. */
+    public List<Path> changedSinceUse() {
+        return used.entrySet().stream()
+                .filter(file -> !file.getValue().stamp.equals(FileStamp.of(file.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** New ones, whose first recording reads what these had in place of the files that have changed since. */
+    public WatchedFiles withPreviousContents() {
+        WatchedFiles next = new WatchedFiles();
+        next.substitutes = new TreeMap<>(used);
+        next.substitutes.keySet().retainAll(changedSinceUse());
+        return next;
+    }
+
+    /** The files for which the last recording has read previous contents. */
+    public List<Path> substituted() {
+        return substituted;
     }
 
     /** The files that have changed. They are reported once, when two calls in a row see the same, so that none is half written. */

@@ -7,19 +7,20 @@ import io.weir.config.parse.PolicyKind;
 import io.weir.node.bans.decide.Ban;
 import io.weir.node.bans.decide.BanKey;
 import io.weir.node.bans.decide.Prefix;
+import io.weir.node.state.AddressLists.Networks;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.RuleMatches;
-import io.weir.node.state.decide.AddressSet;
 import io.weir.policy.api.Blame;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.Problem;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +42,14 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
     private static final Set<String> OF_MODELS = Set.of("models", "budget");
     private static final String UNKNOWN_VERSION = "unknown-version";
 
+    /** The address of all clients that a proxy has not named in a readable way. */
+    private static final byte[] UNKNOWN_CLIENT = new byte[4];
+
     private final BanPolicy policy;
     private final Bans bans;
-    private final Map<String, AddressSet> proxies;
+    private final Map<String, Networks> proxies;
     private final Routes routes;
-    private final AddressSet allowed;
+    private final Networks allowed;
     private final Set<String> words;
     private final BitSet statuses = new BitSet();
     private final boolean countsAttacks;
@@ -82,12 +86,12 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
     }
 
     /** @param proxies the trusted ones, by listener */
-    BanFilter(BanPolicy policy, Bans bans, Map<String, AddressSet> proxies, Routes routes) {
+    BanFilter(BanPolicy policy, Bans bans, Networks allowed, Map<String, Networks> proxies, Routes routes) {
         this.routes = routes;
         this.policy = policy;
         this.bans = bans;
         this.proxies = proxies;
-        allowed = AddressSet.parse(policy.allow());
+        this.allowed = allowed;
         words = Set.copyOf(policy.on());
         countsAttacks = words.contains(BanPolicy.WAF);
         statuses.set(400, 500, words.contains(BanPolicy.CLIENT_ERRORS));
@@ -150,7 +154,7 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
     }
 
     private boolean isExempt(String listener, byte[] address) {
-        AddressSet trusted = proxies.get(listener);
+        Networks trusted = proxies.get(listener);
         return allowed.contains(address) || trusted != null && trusted.contains(address);
     }
 
@@ -228,7 +232,10 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
                     : new BanKey(policy.name(), true, caller.consumer().key(), issuer(caller));
         }
         byte[] address = exchange.head().clientAddress();
-        return isExempt(exchange.head().listener(), address) ? null : BanKey.of(policy.name(), Prefix.of(address));
+        boolean shared = Arrays.equals(address, UNKNOWN_CLIENT);
+        return shared || isExempt(exchange.head().listener(), address)
+                ? null
+                : BanKey.of(policy.name(), Prefix.of(address));
     }
 
     /** The filters of the policies that listeners have. */

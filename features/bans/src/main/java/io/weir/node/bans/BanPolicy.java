@@ -59,4 +59,9 @@ public record BanPolicy(
                 && ban.key().consumer() == byConsumer
                 && (terms.shadow() || !ban.shadow());
     }
+
+    @Override
+    public List<String> networks() {
+        return allow;
+    }
 }

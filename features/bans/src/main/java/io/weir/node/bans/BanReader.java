@@ -3,6 +3,7 @@ package io.weir.node.bans;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.parse.AddressPolicyReader;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.Syntax;
 import io.weir.config.parse.Units;
@@ -54,8 +55,9 @@ final class BanReader {
                 byConsumer,
                 on,
                 terms(fields),
-                fields.about("Clients in these networks are neither counted nor banned.")
-                        .words("allow", ValueTypes.NETWORK),
+                fields.about(
+                                "Clients in these networks are neither counted nor banned. A file or URL has a list of networks.")
+                        .words("allow", AddressPolicyReader.NETWORKS),
                 fields.about("With `key: consumer`, the consumers that are neither counted nor banned.")
                         .words("allow-consumers", ValueTypes.TEXT),
                 fields.about(

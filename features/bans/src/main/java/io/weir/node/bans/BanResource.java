@@ -22,7 +22,7 @@ import io.weir.node.bans.decide.BanKey;
 import io.weir.node.bans.decide.Prefix;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
-import io.weir.node.state.decide.AddressSet;
+import io.weir.node.state.Snapshot;
 import io.weir.node.support.RecordTexts;
 import io.weir.protocol.admin.BansReport;
 import io.weir.protocol.http.value.IpAddress;
@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -58,8 +59,11 @@ final class BanResource implements AdminExtension {
     private final Bans bans;
     private final ConsumerKeys keys;
     private final StoredConsumers stored;
+    private final Supplier<Snapshot> snapshot;
 
-    BanResource(ConfigService config, Bans bans, ConsumerKeys keys, StoredConsumers stored) {
+    BanResource(
+            ConfigService config, Bans bans, ConsumerKeys keys, StoredConsumers stored, Supplier<Snapshot> snapshot) {
+        this.snapshot = snapshot;
         this.config = config;
         this.bans = bans;
         this.keys = keys;
@@ -164,7 +168,8 @@ final class BanResource implements AdminExtension {
             throw conflict("Admins can add up to " + MAX_MANUAL + " bans. An address policy takes longer lists.");
         }
         address.map(IpAddress::parse).ifPresent(one -> document().listeners().stream()
-                .filter(listener -> AddressSet.parse(listener.trusted()).contains(one))
+                .filter(listener ->
+                        snapshot.get().lists().of(listener.trusted()).contains(one))
                 .forEach(listener -> warnings.add("The ban does not hold on the listener " + listener.name()
                         + ", which trusts this address as a proxy.")));
         consumer.filter(name -> !CallerNames.hasPlace(value)
@@ -213,7 +218,7 @@ final class BanResource implements AdminExtension {
     private Optional<String> exemption(BanPolicy policy, String client) {
         byte[] address = policy.byConsumer() ? null : IpAddress.parse(client);
         if (policy.byConsumer() && policy.allows(keys.of(client))
-                || address != null && AddressSet.parse(policy.allow()).contains(address)) {
+                || address != null && snapshot.get().lists().of(policy.allow()).contains(address)) {
             return Optional.of("The policy " + policy.name() + " allows " + client + ".");
         }
         List<Listener> all = document().listeners();
@@ -221,7 +226,9 @@ final class BanResource implements AdminExtension {
                 .filter(listener -> listener.policies().contains(policy.name()))
                 .toList();
         boolean trusted = address != null
-                && (own.isEmpty() ? all : own).stream().allMatch(listener -> AddressSet.parse(listener.trusted())
+                && (own.isEmpty() ? all : own).stream().allMatch(listener -> snapshot.get()
+                        .lists()
+                        .of(listener.trusted())
                         .contains(address));
         return trusted
                 ? Optional.of("The policy " + policy.name() + " does not ban the trusted proxy " + client + ".")

@@ -11,8 +11,10 @@ import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.networks.ListOpener;
+import io.weir.node.state.AddressLists.Networks;
 import io.weir.node.state.Snapshot;
-import io.weir.node.state.decide.AddressSet;
+import io.weir.node.state.Snapshots;
 import io.weir.node.support.Wording;
 import io.weir.policy.api.Stage;
 import java.util.HashMap;
@@ -52,14 +54,16 @@ public final class BansModule implements NodeModule {
         if (BanPolicy.in(config).findAny().isEmpty()) {
             return;
         }
-        Map<String, AddressSet> proxies = config.listeners().stream()
-                .collect(
-                        Collectors.toUnmodifiableMap(Listener::name, listener -> AddressSet.parse(listener.trusted())));
+        ListOpener lists = gateway.service(ListOpener.class);
+        Map<String, Networks> proxies = config.listeners().stream()
+                .collect(Collectors.toUnmodifiableMap(Listener::name, listener -> lists.open(listener.trusted())));
         BanFilter.Routes routes = BanFilter.Routes.of(config);
         // A listener and a route share the filter of a policy, so that a request counts once.
         Map<String, BanFilter> made = new HashMap<>();
         Function<BanPolicy, BanFilter> filterOf = policy -> made.computeIfAbsent(
-                policy.name(), name -> new BanFilter(policy, gateway.service(Bans.class), proxies, routes));
+                policy.name(),
+                name -> new BanFilter(
+                        policy, gateway.service(Bans.class), lists.open(policy.allow()), proxies, routes));
         filters.perPolicy(
                 Stage.MAINTENANCE, BanPolicy.class, policy -> policy.byConsumer() ? NO_FILTER : filterOf.apply(policy));
         filters.perPolicy(
@@ -90,8 +94,12 @@ public final class BansModule implements NodeModule {
     public void addAdmin(AdminParts admin) {
         Bans bans = admin.get(Bans.class);
         admin.changes().addWarnings((before, next) -> suspended(bans, before, next));
-        admin.add(
-                new BanResource(admin.config(), bans, admin.get(ConsumerKeys.class), admin.get(StoredConsumers.class)));
+        admin.add(new BanResource(
+                admin.config(),
+                bans,
+                admin.get(ConsumerKeys.class),
+                admin.get(StoredConsumers.class),
+                admin.get(Snapshots.class)::current));
         RevisionBans ofRevisions = new RevisionBans(bans, admin.get(ConsumerKeys.class));
         admin.get(Rollbacks.class)
                 .add(rollback ->

@@ -2,6 +2,7 @@ package io.weir.node.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.node.certificates.ActiveCertificates.CertificateSet;
+import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.FileStamp;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ final class CertificateFileWatcher {
 
     private void poll(LoadedCertificate held, Certificate.Source.Pem pem) {
         Map<Path, FileStamp> now = files.marks(pem);
-        switch (held.step(now)) {
+        switch (held.step(now, clock.instant())) {
             case WAIT -> active.replace(held, held.seen(now));
             case READ -> read(held, pem, now);
             case REST -> {
@@ -61,9 +62,11 @@ final class CertificateFileWatcher {
 
     private void read(LoadedCertificate held, Certificate.Source.Pem pem, Map<Path, FileStamp> now) {
         String name = held.declared().name();
+        Instant time = clock.instant();
+        Instant validFrom = Instant.MAX;
         try {
             CertificateTexts texts = files.read(pem);
-            Instant time = clock.instant();
+            validFrom = ValidityPeriod.nextStart(texts.assemble(name, time).chain(), time);
             CertificateMaterial read = texts.validate(name, time);
             boolean same = ActiveCertificates.isSame(Optional.of(read), held.material());
             Optional<CertificateMaterial> material = same ? held.material() : Optional.of(read);
@@ -75,7 +78,7 @@ final class CertificateFileWatcher {
             }
         } catch (UnusableCertificateException e) {
             failures.incrementAndGet();
-            active.replace(held, held.reloadFailed(now, e.reason()));
+            active.replace(held, held.reloadFailed(now, e.reason()).readAgainAt(validFrom));
             LOG.error(
                     "certificate {}: its files have changed and cannot be used: {}; the last good ones stay in use",
                     name,

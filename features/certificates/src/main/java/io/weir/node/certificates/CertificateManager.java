@@ -195,6 +195,7 @@ public final class CertificateManager implements CertificateService {
             }
         }
         List<String> lines = new ArrayList<>(CertificateWarnings.uncovered(document, names));
+        lines.addAll(certificates.outOfDate(document));
         lines.addAll(CertificateWarnings.ofChallengeListeners(document));
         return lines;
     }

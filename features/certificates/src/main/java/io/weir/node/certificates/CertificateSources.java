@@ -3,8 +3,10 @@ package io.weir.node.certificates;
 import io.weir.config.model.Certificate;
 import io.weir.node.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.certificates.ClusterCertificateStore.StoredCertificate;
+import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.Occasion;
 import io.weir.node.support.FileStamp;
 import io.weir.node.support.NodeClock;
 import java.nio.file.Path;
@@ -40,29 +42,31 @@ final class CertificateSources {
         return source instanceof Certificate.Source.Uploaded ? Optional.of(Origin.UPLOADED) : Optional.empty();
     }
 
-    /** @param decided also accept a certificate that is expired or not yet valid */
-    LoadedCertificate load(Certificate certificate, boolean decided) throws UnusableCertificateException {
+    /** Only a change is rejected for a certificate that is expired or not yet valid. */
+    LoadedCertificate load(Certificate certificate, Occasion occasion) throws UnusableCertificateException {
+        boolean anyDate = occasion != Occasion.CHANGE;
         LoadedCertificate held = certificate.source() instanceof Certificate.Source.Pem pem
-                ? ofFiles(certificate, pem, decided)
-                : kept(certificate, origin(certificate.source()).orElseThrow(), decided);
+                ? ofFiles(certificate, pem, anyDate)
+                : kept(certificate, origin(certificate.source()).orElseThrow(), occasion);
         if (!held.problem().isEmpty()) {
             LOG.error("certificate {}: {}", certificate.name(), held.problem());
         }
         return held;
     }
 
-    private LoadedCertificate ofFiles(Certificate certificate, Certificate.Source.Pem pem, boolean decided)
+    private LoadedCertificate ofFiles(Certificate certificate, Certificate.Source.Pem pem, boolean anyDate)
             throws UnusableCertificateException {
         Map<Path, FileStamp> marks = files.marks(pem);
         CertificateTexts texts = files.read(pem);
         Instant now = clock.instant();
         CertificateMaterial material =
-                decided ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
+                anyDate ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
         return new LoadedCertificate(
-                certificate, Optional.of(material), now, marks, marks, texts.warning(material, now));
+                        certificate, Optional.of(material), now, marks, marks, texts.warning(material, now))
+                .readAgainAt(ValidityPeriod.nextStart(material.chain(), now));
     }
 
-    private LoadedCertificate kept(Certificate certificate, Origin origin, boolean decided)
+    private LoadedCertificate kept(Certificate certificate, Origin origin, Occasion occasion)
             throws UnusableCertificateException {
         String name = certificate.name();
         boolean ordered = certificate.source() instanceof Certificate.Source.Acme;
@@ -70,13 +74,13 @@ final class CertificateSources {
             throw new UnusableCertificateException(
                     "ACME requires a cluster secret to encrypt its keys. " + Sealer.NO_SECRET_MESSAGE);
         }
-        if (!decided && certificate.source() instanceof Certificate.Source.Acme acme) {
+        if (occasion != Occasion.DECIDED && certificate.source() instanceof Certificate.Source.Acme acme) {
             files.require(acme);
         }
         refresh(origin, name);
         Optional<StoredCertificate> stored = kept.stored(origin, name);
         if (stored.isPresent()) {
-            return kept(certificate, stored.get(), decided || ordered);
+            return kept(certificate, stored.get(), occasion != Occasion.CHANGE || ordered);
         }
         if (kept.isUnreadable(origin, name)) {
             throw new UnusableCertificateException(
@@ -89,12 +93,12 @@ final class CertificateSources {
     }
 
     /** Uses local state only. */
-    LoadedCertificate kept(Certificate certificate, StoredCertificate stored, boolean decided)
+    LoadedCertificate kept(Certificate certificate, StoredCertificate stored, boolean anyDate)
             throws UnusableCertificateException {
         Instant now = clock.instant();
         CertificateTexts texts = stored.texts();
         CertificateMaterial material =
-                decided ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
+                anyDate ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
         return LoadedCertificate.kept(certificate, Optional.of(material), stored.since(), texts.warning(material, now));
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param marks file stamps taken before the last read
  * @param changing the latest stamps; equal to {@code marks} if unchanged
  * @param problem why the newest texts are not used, or a warning; empty if none
+ * @param readAgain when its unchanged files become valid; {@link Instant#MAX} if they wait for no date
  */
 record LoadedCertificate(
         Certificate declared,
@@ -23,7 +24,18 @@ record LoadedCertificate(
         Instant since,
         Map<Path, FileStamp> marks,
         Map<Path, FileStamp> changing,
-        String problem) {
+        String problem,
+        Instant readAgain) {
+    LoadedCertificate(
+            Certificate declared,
+            Optional<CertificateMaterial> material,
+            Instant since,
+            Map<Path, FileStamp> marks,
+            Map<Path, FileStamp> changing,
+            String problem) {
+        this(declared, material, since, marks, changing, problem, Instant.MAX);
+    }
+
     LoadedCertificate {
         marks = Map.copyOf(marks);
         changing = Map.copyOf(changing);
@@ -43,19 +55,23 @@ record LoadedCertificate(
     }
 
     /** Files are read only once two polls agree, because chain and key are not written atomically. */
-    Step step(Map<Path, FileStamp> now) {
+    Step step(Map<Path, FileStamp> now, Instant time) {
         if (now.equals(marks)) {
-            return Step.REST;
+            return time.isBefore(readAgain) ? Step.REST : Step.READ;
         }
         return now.equals(changing) ? Step.READ : Step.WAIT;
     }
 
     LoadedCertificate seen(Map<Path, FileStamp> now) {
-        return new LoadedCertificate(declared, material, since, marks, now, problem);
+        return new LoadedCertificate(declared, material, since, marks, now, problem, readAgain);
     }
 
     LoadedCertificate withProblem(String other) {
-        return new LoadedCertificate(declared, material, since, marks, changing, other);
+        return new LoadedCertificate(declared, material, since, marks, changing, other, readAgain);
+    }
+
+    LoadedCertificate readAgainAt(Instant time) {
+        return new LoadedCertificate(declared, material, since, marks, changing, problem, time);
     }
 
     /** Records a failed reload and keeps the last valid certificate. */

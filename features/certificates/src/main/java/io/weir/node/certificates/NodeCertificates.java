@@ -10,16 +10,19 @@ import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.LocalSecrets;
+import io.weir.node.state.Occasion;
 import io.weir.node.support.Daemons;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.x509.ExpiryLog;
+import io.weir.node.x509.decide.CertificateRules;
 import io.weir.node.x509.decide.ExpiryLevel;
 import io.weir.policy.api.StagingException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -136,10 +139,9 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
      * Loads the certificates of {@code document}, blocking on files and other nodes. Until the revision is activated or
      * discarded, {@link #current} returns those whose names are not in the live configuration.
      *
-     * @param decided see {@link io.weir.node.configuration.Stager#stage}
      * @throws StagingException naming the first unusable certificate and the cause
      */
-    public Staged stage(GatewayConfig document, boolean decided) {
+    public Staged stage(GatewayConfig document, Occasion occasion) {
         Map<String, LoadedCertificate> loaded = new LinkedHashMap<>();
         Optional<String> failure = Optional.empty();
         Map<Certificate, LoadedCertificate> unchanged = new HashMap<>();
@@ -150,13 +152,13 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             String name = certificate.name();
             try {
                 LoadedCertificate held = unchanged.get(certificate);
-                loaded.put(name, held == null ? sources.load(certificate, decided) : held);
+                loaded.put(name, held == null ? load(certificate, occasion) : held);
             } catch (UnusableCertificateException e) {
                 loaded.put(name, LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, e.reason()));
                 failure = failure.or(() -> Optional.of("certificate " + name + ": " + e.reason()));
             }
         }
-        if (decided) {
+        if (occasion == Occasion.DECIDED) {
             awaited = Map.copyOf(loaded);
         }
         if (failure.isPresent()) {
@@ -180,6 +182,19 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         };
     }
 
+    /** One that the change does not touch never rejects it. If it is unusable now, the live one stays, as it would without the change. */
+    private LoadedCertificate load(Certificate certificate, Occasion occasion) throws UnusableCertificateException {
+        try {
+            return sources.load(certificate, occasion);
+        } catch (UnusableCertificateException e) {
+            LoadedCertificate held = active.live().get(certificate.name());
+            if (held == null || !held.declared().equals(certificate)) {
+                throw e;
+            }
+            return held;
+        }
+    }
+
     /** Certificates of the cluster's live configuration, even if this node cannot apply it. */
     Collection<LoadedCertificate> live() {
         Map<String, LoadedCertificate> all = new LinkedHashMap<>(awaited);
@@ -190,6 +205,19 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                     (newer, same) -> newer.problem().isEmpty() ? used : used.withProblem(newer.problem()));
         }
         return List.copyOf(all.values());
+    }
+
+    /** A warning for each certificate of the configuration that is live and has expired, or is not valid yet. */
+    List<String> outOfDate(GatewayConfig document) {
+        List<String> lines = new ArrayList<>();
+        for (Certificate certificate : document.certificates()) {
+            Optional.ofNullable(active.live().get(certificate.name()))
+                    .filter(held -> held.declared().equals(certificate))
+                    .flatMap(LoadedCertificate::material)
+                    .flatMap(material -> CertificateRules.validityProblem(material.chain(), clock.instant()))
+                    .ifPresent(problem -> lines.add("certificate " + certificate.name() + ": " + problem));
+        }
+        return lines;
     }
 
     /** Automatically renewed certificates approach expiry without needing operator action. */

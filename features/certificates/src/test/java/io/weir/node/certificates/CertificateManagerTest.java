@@ -10,6 +10,7 @@ import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.LocalSecrets;
+import io.weir.node.state.Occasion;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.NoChallenges;
@@ -88,7 +89,8 @@ final class CertificateManagerTest {
                 "{ name: good, chain: 'file:good.pem', key: 'file:good.pem' }");
         try (InProcessCluster cluster = InProcessCluster.of(1, folder.resolve("cluster"))) {
             Node node = Node.start(cluster.system(0), folder, Secret.of(1));
-            assertThatThrownBy(() -> node.certificates.stage(document, true)).hasMessageContaining("site.key");
+            assertThatThrownBy(() -> node.certificates.stage(document, Occasion.DECIDED))
+                    .hasMessageContaining("site.key");
             assertThat(node.service.list())
                     .extracting(CertificateService.Status::name)
                     .containsExactly("good", "site");
@@ -98,7 +100,7 @@ final class CertificateManagerTest {
             assertThat(site.chain()).isEmpty();
 
             Files.writeString(folder.resolve("site.key"), made.keyPem());
-            node.certificates.stage(document, true).activate();
+            node.certificates.stage(document, Occasion.DECIDED).activate();
             assertThat(node.service.find("site").orElseThrow().problem()).isEmpty();
         }
     }
@@ -113,8 +115,8 @@ final class CertificateManagerTest {
             Node b = Node.start(cluster.system(1), folder, Secret.of(1));
             assertThat(a.upload("up", first)).isInstanceOf(Outcome.Done.class);
             assertThat(a.service.find("up").orElseThrow().live()).isFalse();
-            a.certificates.stage(document, false).activate();
-            b.certificates.stage(document, false).activate();
+            a.certificates.stage(document, Occasion.CHANGE).activate();
+            b.certificates.stage(document, Occasion.CHANGE).activate();
             b.awaitCurrent("up", first);
 
             assertThat(b.upload("up", second)).isInstanceOf(Outcome.Done.class);
@@ -128,7 +130,7 @@ final class CertificateManagerTest {
             assertThat(b.service.find("unused")).isEmpty();
 
             Node c = Node.start(cluster.grow(), folder, Secret.of(1));
-            c.certificates.stage(document, true).activate();
+            c.certificates.stage(document, Occasion.DECIDED).activate();
             c.awaitCurrent("up", second);
 
             Node other = Node.start(cluster.system(1), folder, Secret.of(2));
@@ -139,7 +141,7 @@ final class CertificateManagerTest {
         }
         try (InProcessCluster cluster = InProcessCluster.of(3, folder)) {
             Node a = Node.start(cluster.system(0), folder, Secret.of(1));
-            a.certificates.stage(document, true).activate();
+            a.certificates.stage(document, Occasion.DECIDED).activate();
             a.awaitCurrent("up", second);
         }
         String secret = second.keyPem().split("\n", -1)[1];
@@ -163,7 +165,7 @@ final class CertificateManagerTest {
             Outcome refused = node.upload("up", CA.leaf("a.test").expired().issue());
             assertThat(((Outcome.Refused) refused).reason()).startsWith("expired at");
             node.certificates
-                    .stage(document("{ name: up, chain: \"file:a.pem\", key: \"file:a.key\" }"), false)
+                    .stage(document("{ name: up, chain: \"file:a.pem\", key: \"file:a.key\" }"), Occasion.CHANGE)
                     .activate();
             assertThat(node.upload("up", good))
                     .isEqualTo(new Outcome.InUse(

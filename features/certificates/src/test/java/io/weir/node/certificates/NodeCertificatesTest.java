@@ -12,6 +12,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.node.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.LocalSecrets;
+import io.weir.node.state.Occasion;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
@@ -79,7 +80,7 @@ final class NodeCertificatesTest {
     }
 
     private void activate(GatewayConfig document) {
-        certificates.stage(document, false).activate();
+        certificates.stage(document, Occasion.CHANGE).activate();
     }
 
     private BigInteger serial(String name) {
@@ -123,7 +124,7 @@ final class NodeCertificatesTest {
                         document("{ name: x, chain: \"env:CHAIN\", key: \"file:a.key\" }"),
                         "certificate x: its key does not match the certificate of \"CN=env.test\""))) {
             StagingException refused =
-                    assertThrows(StagingException.class, () -> certificates.stage(one.document, false));
+                    assertThrows(StagingException.class, () -> certificates.stage(one.document, Occasion.CHANGE));
             assertTrue(String.valueOf(refused.getMessage()).startsWith(one.reason), refused.getMessage());
         }
         assertNull(certificates.current("x"));
@@ -132,7 +133,7 @@ final class NodeCertificatesTest {
     @Test
     void whatIsStagedIsThereForItsRevisionAndGoesWithIt() {
         issue().write(folder, "a");
-        NodeCertificates.Staged staged = certificates.stage(files("a", "a"), false);
+        NodeCertificates.Staged staged = certificates.stage(files("a", "a"), Occasion.CHANGE);
         assertNotNull(certificates.current("a"));
         staged.discard();
         assertNull(certificates.current("a"));
@@ -143,7 +144,7 @@ final class NodeCertificatesTest {
         TestCertificate first = issue().write(folder, "a");
         TestCertificate second = issue().write(folder, "b");
         activate(files("a", "a"));
-        NodeCertificates.Staged staged = certificates.stage(files("a", "b"), false);
+        NodeCertificates.Staged staged = certificates.stage(files("a", "b"), Occasion.CHANGE);
         assertEquals(first.leaf().getSerialNumber(), serial("a"));
         assertEquals(List.of(), changed);
         staged.activate();
@@ -222,7 +223,8 @@ final class NodeCertificatesTest {
     @Test
     void whatIsUploadedIsThereForTheDocumentAndIsReplaced() throws UnusableCertificateException {
         GatewayConfig document = document("{ name: up, uploaded: true }");
-        StagingException refused = assertThrows(StagingException.class, () -> certificates.stage(document, false));
+        StagingException refused =
+                assertThrows(StagingException.class, () -> certificates.stage(document, Occasion.CHANGE));
         assertEquals("certificate up: it was not uploaded (PUT /v1/certificates/up first)", refused.getMessage());
         TestCertificate first = CA.leaf("a.test").issue();
         upload("up", first);
@@ -273,10 +275,10 @@ final class NodeCertificatesTest {
                 new Case(
                         ", external-account: { key-id: k, secret: \"env:NONE\" }",
                         "env:NONE is not set in the environment of this node"))) {
-            StagingException refused =
-                    assertThrows(StagingException.class, () -> certificates.stage(ordered(one.fields), false));
+            StagingException refused = assertThrows(
+                    StagingException.class, () -> certificates.stage(ordered(one.fields), Occasion.CHANGE));
             assertEquals("certificate shop: " + one.reason, refused.getMessage());
-            certificates.stage(ordered(one.fields), true).discard();
+            certificates.stage(ordered(one.fields), Occasion.DECIDED).discard();
         }
     }
 
@@ -289,9 +291,9 @@ final class NodeCertificatesTest {
                 new NoChallenges(),
                 new TestClock(clock),
                 new PeriodicWork())) {
-            for (boolean decided : new boolean[] {true, false}) {
+            for (Occasion occasion : Occasion.values()) {
                 StagingException refused =
-                        assertThrows(StagingException.class, () -> without.stage(ordered(""), decided));
+                        assertThrows(StagingException.class, () -> without.stage(ordered(""), occasion));
                 assertEquals(
                         "certificate shop: ACME requires a cluster secret to encrypt its keys. "
                                 + Sealer.NO_SECRET_MESSAGE,
@@ -308,10 +310,56 @@ final class NodeCertificatesTest {
         GatewayConfig document =
                 document("{ name: a, chain: \"file:a.pem\", key: \"file:a.key\" }", "{ name: up, uploaded: true }");
         ahead = Duration.ofDays(91);
-        StagingException refused = assertThrows(StagingException.class, () -> certificates.stage(document, false));
+        StagingException refused =
+                assertThrows(StagingException.class, () -> certificates.stage(document, Occasion.CHANGE));
         assertTrue(String.valueOf(refused.getMessage()).startsWith("certificate a: expired at "), refused.getMessage());
-        certificates.stage(document, true).activate();
+        certificates.stage(document, Occasion.DECIDED).activate();
         assertEquals(made.leaf().getSerialNumber(), serial("a"));
         assertEquals(made.leaf().getSerialNumber(), serial("up"));
+    }
+
+    private TestCertificate validInDays(int from, int until) {
+        Instant now = Instant.now();
+        return CA.leaf("a.test")
+                .valid(now.plus(Duration.ofDays(from)), now.plus(Duration.ofDays(until)))
+                .issue();
+    }
+
+    @Test
+    void aRenewalThatArrivesEarlyIsUsedWhenItBecomesValid() {
+        TestCertificate old = validInDays(-1, 9).write(folder, "a");
+        activate(files("a", "a"));
+        TestCertificate early = validInDays(1, 90).write(folder, "a");
+        Await.until(() -> "it is seen", () -> certificates.live().stream()
+                .anyMatch(held -> held.problem().contains("is not valid before")));
+        activate(files("a", "a"));
+        assertEquals(old.leaf().getSerialNumber(), serial("a"));
+
+        ahead = Duration.ofDays(2);
+        awaitSerial("a", early);
+    }
+
+    @Test
+    void aCertificateThatAChangeLeavesAloneDoesNotRejectIt() throws Exception {
+        TestCertificate live = validInDays(-1, 1).write(folder, "a");
+        upload("up", validInDays(-1, 1));
+        GatewayConfig document =
+                document("{ name: a, chain: \"file:a.pem\", key: \"file:a.key\" }", "{ name: up, uploaded: true }");
+        activate(document);
+
+        ahead = Duration.ofDays(2);
+        activate(document);
+        assertEquals(2, certificates.outOfDate(document).size());
+        Files.delete(folder.resolve("a.key"));
+        activate(document);
+        assertEquals(live.leaf().getSerialNumber(), serial("a"));
+    }
+
+    @Test
+    void onlyARollbackMayBringAnExpiredCertificate() {
+        TestCertificate expired = validInDays(-9, -1).write(folder, "a");
+        assertThrows(StagingException.class, () -> activate(files("a", "a")));
+        certificates.stage(files("a", "a"), Occasion.ROLLBACK).activate();
+        assertEquals(expired.leaf().getSerialNumber(), serial("a"));
     }
 }

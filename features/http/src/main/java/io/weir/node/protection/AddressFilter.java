@@ -3,10 +3,11 @@ package io.weir.node.protection;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ValueParsers;
+import io.weir.node.networks.ListOpener;
+import io.weir.node.state.AddressLists.Networks;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.decide.AddressSet.IpNetwork;
-import io.weir.node.state.decide.ClientSet;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StagingException;
@@ -19,13 +20,13 @@ import java.util.List;
 public final class AddressFilter implements Filter {
     private static final Problem DENIED = Problem.of(403, "address-denied", "Address not allowed");
 
-    private final Clients deny;
-    private final Clients allow;
+    private final Networks deny;
+    private final Networks allow;
     private final boolean everybody;
 
     public AddressFilter(AddressPolicy policy, CoreModule.CoreGateway gateway) {
-        deny = new Clients(policy.deny(), policy.refresh(), gateway);
-        allow = new Clients(policy.allow(), policy.refresh(), gateway);
+        deny = open(policy.deny(), policy.refresh(), gateway);
+        allow = open(policy.allow(), policy.refresh(), gateway);
         everybody = policy.allow().isEmpty();
     }
 
@@ -35,42 +36,26 @@ public final class AddressFilter implements Filter {
         return !deny.contains(head) && (everybody || allow.contains(head)) ? Outcome.CONTINUE : exchange.deny(DENIED);
     }
 
-    /** The entries of one field. */
-    private static final class Clients {
-        private final ClientSet inline;
-        private final AddressList[] lists;
-
-        Clients(List<String> entries, Duration refresh, CoreModule.CoreGateway gateway) {
-            for (String entry : entries) {
-                // The reader accepts a prefix that cuts through the IPv4-mapped range.
-                if (ValueParsers.network(entry).isPresent()
-                        && IpNetwork.parse(entry).isEmpty()) {
-                    throw new StagingException("\"" + entry + "\" is not an address or network");
-                }
+    private static Networks open(List<String> entries, Duration refresh, CoreModule.CoreGateway gateway) {
+        for (String entry : entries) {
+            // The reader accepts a prefix that cuts through the IPv4-mapped range.
+            if (ValueParsers.network(entry).isPresent()
+                    && IpNetwork.parse(entry).isEmpty()) {
+                throw new StagingException("\"" + entry + "\" is not an address or network");
             }
-            inline = new ClientSet(entries);
-            lists = AddressList.open(entries, refresh, gateway);
         }
-
-        boolean contains(RequestHead head) {
-            for (AddressList list : lists) {
-                if (list.networks().contains(head.clientAddress())) {
-                    return true;
-                }
-            }
-            return inline.contains(head);
-        }
+        return gateway.service(ListOpener.class).open(entries, refresh);
     }
 
     /** While its policy is on, responds with 503 to all addresses but the allowed ones. */
     public static final class MaintenanceFilter implements Filter {
         private final Policy.Maintenance policy;
-        private final Clients allow;
+        private final Networks allow;
         private final Problem problem;
 
         public MaintenanceFilter(Policy.Maintenance policy, CoreModule.CoreGateway gateway) {
             this.policy = policy;
-            allow = new Clients(policy.allow(), AddressPolicy.REFRESH, gateway);
+            allow = open(policy.allow(), AddressPolicy.REFRESH, gateway);
             problem = Problem.of(503, "maintenance", "Down for maintenance").withDetail(policy.message());
         }
 

@@ -58,8 +58,8 @@ final class AccessLogFormatter {
     private List<Field> usualFields() {
         return List.of(
                 new Field("time", exchange -> time.write(epochMillis, line)),
-                ofHead("listener", head -> line.text(head.listener())),
-                ofHead("client", head -> AddressFormatter.write(head.clientAddress(), line)),
+                ofSender("listener", head -> line.text(head.listener())),
+                ofSender("client", head -> AddressFormatter.write(head.clientAddress(), line)),
                 ofHead("method", this::method),
                 ofHead("host", head -> line.text(head.buffer(), head.hostStart(), head.hostEnd(), JsonLine.MAX_SHORT)),
                 ofHead("path", this::path),
@@ -283,6 +283,16 @@ final class AccessLogFormatter {
                 line.quote();
                 digits.accept(exchange.trace);
                 line.quote();
+            }
+        });
+    }
+
+    /** Also for a request whose head could not be read. */
+    private static Field ofSender(String name, Consumer<RequestHead> writer) {
+        return new Field(name, exchange -> {
+            RequestHead sender = exchange.sender();
+            if (sender != null) {
+                writer.accept(sender);
             }
         });
     }

@@ -85,7 +85,8 @@ final class RequestBlock {
                 .putLong(trace == null ? 0 : trace.parent.traceLow)
                 .putLong(trace == null ? 0 : trace.spanId)
                 .putLong(exchange.endNanos);
-        byte[] client = head == null ? NOTHING : head.clientAddress();
+        RequestHead sender = exchange.sender();
+        byte[] client = sender == null ? NOTHING : sender.clientAddress();
         byte[] buffer = head == null ? NOTHING : head.buffer();
         out.putShort((short) client.length).put(client);
         out.putShort((short) host).put(buffer, head == null ? 0 : head.hostStart(), host);
@@ -118,7 +119,8 @@ final class RequestBlock {
 
     private void addNames(ExchangeRecord exchange, @Nullable RequestHead head) {
         int at = nextName;
-        names[at++] = head == null ? null : head.listener();
+        RequestHead sender = exchange.sender();
+        names[at++] = sender == null ? null : sender.listener();
         names[at++] = head == null ? null : cut(head.methodText());
         names[at++] = head == null ? null : exchange.protocol;
         names[at++] = exchange.tls == null ? null : exchange.tls.protocol();

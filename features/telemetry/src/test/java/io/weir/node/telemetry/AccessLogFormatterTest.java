@@ -49,6 +49,14 @@ class AccessLogFormatterTest {
     }
 
     @Test
+    void aMalformedRequestHasItsClientAndListener() {
+        SampleExchange exchange = new SampleExchange().answered(400, "malformed-request");
+        exchange.unread = exchange.head;
+        exchange.head = null;
+        assertThat(written(exchange)).contains("\"listener\":", "\"client\":").doesNotContain("\"path\":");
+    }
+
+    @Test
     void whatAnExchangeDoesNotHaveIsLeftOut() {
         SampleExchange exchange = new SampleExchange().answered(400, "malformed-request");
         exchange.head = null;

@@ -10,9 +10,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.unix.UnixChannelOption;
 import io.netty.handler.ssl.SslContext;
-import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
@@ -25,6 +25,7 @@ import io.weir.node.dataplane.tls.ClientHelloHandler;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.internals.netty.NettyInternals;
+import io.weir.node.state.AddressLists;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
@@ -32,6 +33,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,10 +55,13 @@ final class ListenerBinder {
         this.portOffset = portOffset;
     }
 
-    /** @throws StagingException naming the port that is in use, or what else is wrong */
-    BoundListener bind(Listener listener, @Nullable ListenerTlsContext tls) {
+    /**
+     * @param overlapping whether a listener that is about to be closed has the port
+     * @throws StagingException naming the port that is in use, or what else is wrong
+     */
+    BoundListener bind(Listener listener, AddressLists lists, @Nullable ListenerTlsContext tls, boolean overlapping) {
         for (int attempt = 1; ; attempt++) {
-            BoundListener bound = bind(listener, new ListenerState(listener, tls), null);
+            BoundListener bound = bind(listener, new ListenerState(listener, lists, tls), overlapping, null);
             // The system chooses a port that is free for TCP. HTTP/3 needs it for UDP too.
             if (listener.address().port() != 0
                     || tls == null
@@ -76,13 +82,16 @@ final class ListenerBinder {
     }
 
     /** @param secured TLS configured outside the gate; null for none */
-    BoundListener bind(Listener listener, ListenerState gate, @Nullable Supplier<SslContext> secured) {
+    BoundListener bind(
+            Listener listener, ListenerState gate, boolean overlapping, @Nullable Supplier<SslContext> secured) {
         InetSocketAddress address = address(listener);
         AddressLimits limits =
                 new AddressLimits(gate, new AddressTable(), traffic.get(0).loop());
         List<Channel> sockets = new ArrayList<>();
         try {
-            requireFree(address);
+            if (!overlapping) {
+                requireFree(address);
+            }
             boolean shares = traffic.get(0).loop().sockets().transport().sharesPorts();
             InetSocketAddress target = address;
             for (LoopExchanges one : shares ? traffic : traffic.subList(0, 1)) {
@@ -90,7 +99,7 @@ final class ListenerBinder {
                 sockets.add(socket);
                 target = (InetSocketAddress) socket.localAddress(); // port 0: the others take the one chosen
             }
-            return new BoundListener(listener.address(), gate, limits, sockets);
+            return new BoundListener(address, gate, limits, sockets);
         } catch (IOException e) {
             sockets.forEach(Channel::close);
             throw new StagingException("listener " + listener.name() + ": " + reason(address, e));
@@ -106,7 +115,8 @@ final class ListenerBinder {
         }
     }
 
-    private InetSocketAddress address(Listener listener) {
+    /** With the node's offset. */
+    InetSocketAddress address(Listener listener) {
         int port = listener.address().port();
         InetSocketAddress address = new InetSocketAddress(listener.address().host(), port == 0 ? 0 : port + portOffset);
         if (address.isUnresolved()) {
@@ -139,6 +149,20 @@ final class ListenerBinder {
         }
     }
 
+    /** Checks that the listener could be bound beside this node's own sockets on its port. The probe does not listen. */
+    void requireShareable(Listener listener) {
+        InetSocketAddress address = address(listener);
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            if (probe.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
+                probe.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+            }
+            probe.bind(address);
+        } catch (IOException e) {
+            throw new StagingException("listener " + listener.name() + ": " + reason(address, e));
+        }
+    }
+
     private Channel bind(LoopExchanges one, Initializer initializer, InetSocketAddress address, boolean shares)
             throws IOException {
         LoopContext loop = one.loop();
@@ -158,6 +182,8 @@ final class ListenerBinder {
         loop.sockets().transport().configure(bootstrap);
         if (shares) {
             bootstrap.option(UnixChannelOption.SO_REUSEPORT, true);
+        } else { // so that a change of the address can overlap with this socket
+            bootstrap.option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
         }
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -197,7 +223,7 @@ final class ListenerBinder {
                 return;
             }
             one.loop().sockets().prepare(channel);
-            boolean proxied = gate.settings().proxied();
+            boolean proxied = gate.settings().framing().proxied();
             if (proxied) {
                 channel.pipeline().addLast(new ProxyHeaderHandler(one.loop(), gate, limits));
             }
@@ -216,7 +242,7 @@ final class ListenerBinder {
         }
 
         private ChannelHandler handler(LoopExchanges one, @Nullable TlsConnection tls, boolean proxied) {
-            return gate.settings().tcp()
+            return gate.settings().framing().tcp()
                     ? new TcpConnection(one, gate, tls, proxied).handler()
                     : new Http1ClientConnection(one, gate, tls);
         }
@@ -267,7 +293,7 @@ final class ListenerBinder {
             if (!loop.sockets().admitsClient()) {
                 return ConnectionRefusal.OVERLOADED;
             }
-            boolean stranger = gate.settings().proxied() && !gate.trusts(peer);
+            boolean stranger = gate.settings().framing().proxied() && !gate.trusts(peer);
             return stranger ? ConnectionRefusal.PROXY_PROTOCOL : limits.admit(connection, peer);
         }
 
@@ -281,9 +307,9 @@ final class ListenerBinder {
     /**
      * A listener's sockets: one for each loop where the transport allows it.
      *
-     * @param address as configured, without the node's offset
+     * @param requested the configured address, resolved and with the node's offset
      */
-    record BoundListener(HostPort address, ListenerState gate, AddressLimits limits, List<Channel> sockets) {
+    record BoundListener(InetSocketAddress requested, ListenerState gate, AddressLimits limits, List<Channel> sockets) {
         private static final long CLOSING_MILLIS = 1_000;
 
         BoundListener {
@@ -293,6 +319,14 @@ final class ListenerBinder {
         /** The bound address. */
         InetSocketAddress local() {
             return (InetSocketAddress) sockets.get(0).localAddress();
+        }
+
+        /** Whether a client could reach both this listener and that address by one of its own. */
+        boolean overlaps(InetSocketAddress other) {
+            return local().getPort() == other.getPort()
+                    && (requested.getAddress().isAnyLocalAddress()
+                            || other.getAddress().isAnyLocalAddress()
+                            || requested.getAddress().equals(other.getAddress()));
         }
 
         /** Starts accepting, including connections that queued during staging. */

@@ -14,10 +14,12 @@ import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.http3.Http3Listener;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.ListenerTlsManager;
+import io.weir.node.state.AddressLists;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.SecretHeaders;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.StagingException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,13 +29,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The listeners of the live revision and those of one being staged. A listener whose address stays keeps its sockets and
- * connections whatever else changes. Thread-safe; staging blocks, never on a loop.
+ * The listeners of the live revision and those of one being staged. A listener whose address stays keeps its sockets
+ * whatever else changes. Thread-safe; staging blocks, never on a loop.
  */
 public final class ListenerSet {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerSet.class);
+
     private final ListenerBinder binder;
+    private final Runnable onChange;
     private ListenerTlsManager tls;
     private Map<Key, BoundListener> live = new LinkedHashMap<>();
     private Map<String, InetSocketAddress> listening = Map.of();
@@ -53,8 +60,12 @@ public final class ListenerSet {
         }
     }
 
-    /** @param portOffset added to each nonzero listener port */
-    public ListenerSet(List<LoopExchanges> traffic, int portOffset, ListenerTlsManager tls) {
+    /**
+     * @param portOffset added to each nonzero listener port
+     * @param onChange called when a revision's listeners are live; must not block
+     */
+    public ListenerSet(List<LoopExchanges> traffic, int portOffset, ListenerTlsManager tls, Runnable onChange) {
+        this.onChange = onChange;
         this.binder = new ListenerBinder(traffic, portOffset);
         this.tls = tls;
     }
@@ -73,44 +84,119 @@ public final class ListenerSet {
 
     /** @throws io.weir.policy.api.StagingException when a socket cannot be opened or a certificate not be
      *     used; none is left open then */
-    public synchronized Staged stage(List<Listener> wanted) {
-        Map<String, @Nullable ListenerTlsContext> fronts = new LinkedHashMap<>();
-        wanted.forEach(listener -> fronts.put(listener.name(), tls.stage(listener)));
-        Map<Key, BoundListener> fresh = new LinkedHashMap<>();
-        Map<Key, Http3Listener> freshHttp3 = new LinkedHashMap<>();
-        Runnable discard = () -> {
-            fresh.values().forEach(BoundListener::close);
-            closeAll(freshHttp3.values());
-        };
+    public synchronized Staged stage(List<Listener> wanted, AddressLists lists) {
+        StagedListeners staged = new StagedListeners(wanted, lists);
         try {
-            for (Listener listener : wanted) {
-                Key key = Key.of(listener);
-                ListenerTlsContext front = fronts.get(listener.name());
-                BoundListener bound = live.get(key);
-                if (bound == null) {
-                    bound = binder.bind(listener, front);
-                    fresh.put(key, bound);
-                }
-                if (front != null && front.quic() != null && !http3.containsKey(key)) {
-                    freshHttp3.put(key, bindHttp3(listener, bound, front));
-                }
-            }
+            wanted.forEach(staged::prepare);
         } catch (RuntimeException e) {
-            discard.run();
+            staged.discard();
             throw e;
         }
-        return new Staged() {
-            @Override
-            public void activate() {
-                activateHttp3(wanted, freshHttp3, fronts);
-                ListenerSet.this.activate(wanted, fresh, fronts);
-            }
+        return staged;
+    }
 
-            @Override
-            public void discard() {
-                discard.run();
+    private final class StagedListeners implements Staged {
+        private final List<Listener> wanted;
+        private final AddressLists lists;
+        private final Map<String, @Nullable ListenerTlsContext> fronts = new LinkedHashMap<>();
+        /** The live listeners whose addresses this revision lacks. */
+        private final Map<Key, BoundListener> leaving = new LinkedHashMap<>(live);
+
+        private final Map<Key, BoundListener> fresh = new LinkedHashMap<>();
+        private final Map<Key, Http3Listener> freshHttp3 = new LinkedHashMap<>();
+        /** The former keys of the listeners whose addresses are only written in another way. */
+        private final Map<Key, Key> respelled = new LinkedHashMap<>();
+        /** These overlap with a leaving address. Their sockets would take its clients, so they are opened at the activation. */
+        private final List<Listener> deferred = new ArrayList<>();
+
+        StagedListeners(List<Listener> wanted, AddressLists lists) {
+            this.lists = lists;
+            this.wanted = wanted;
+            for (Listener listener : wanted) {
+                fronts.put(listener.name(), tls.stage(listener));
+                leaving.remove(Key.of(listener));
             }
-        };
+        }
+
+        void prepare(Listener listener) {
+            Key key = Key.of(listener);
+            Key liveKey = key;
+            if (!live.containsKey(key) && listener.address().port() != 0) {
+                InetSocketAddress address = binder.address(listener);
+                for (Map.Entry<Key, BoundListener> former : leaving.entrySet()) {
+                    if (former.getValue().requested().equals(address) && !respelled.containsValue(former.getKey())) {
+                        liveKey = former.getKey();
+                        respelled.put(key, liveKey);
+                    }
+                }
+                if (!respelled.containsKey(key) && leaving.values().stream().anyMatch(one -> one.overlaps(address))) {
+                    binder.requireShareable(listener);
+                    deferred.add(listener);
+                    return;
+                }
+            }
+            open(listener, live.get(liveKey), http3.containsKey(liveKey));
+        }
+
+        private void open(Listener listener, @Nullable BoundListener kept, boolean hasHttp3) {
+            ListenerTlsContext front = fronts.get(listener.name());
+            BoundListener bound = kept;
+            if (bound == null) {
+                bound = binder.bind(listener, lists, front, deferred.contains(listener));
+                fresh.put(Key.of(listener), bound);
+            }
+            if (front != null && front.quic() != null && !hasHttp3) {
+                freshHttp3.put(Key.of(listener), bindHttp3(listener, bound, front));
+            }
+        }
+
+        @Override
+        public void activate() {
+            synchronized (ListenerSet.this) {
+                respelled.forEach((key, former) -> {
+                    live.computeIfAbsent(key, any -> live.get(former));
+                    live.remove(former);
+                    Http3Listener udp = http3.remove(former);
+                    if (udp != null) {
+                        http3.put(key, udp);
+                    }
+                });
+                List<Listener> opened = new ArrayList<>(wanted);
+                for (Listener listener : deferred) {
+                    if (!replaceOverlapping(listener)) {
+                        opened.remove(listener);
+                    }
+                }
+                activateHttp3(opened, freshHttp3, fronts);
+                ListenerSet.this.activate(opened, lists, fresh, fronts);
+            }
+            onChange.run();
+        }
+
+        /** UDP has no accepted sockets, so the connections of HTTP/3 end with those of the former address. */
+        private boolean replaceOverlapping(Listener listener) {
+            try {
+                InetSocketAddress address = binder.address(listener);
+                leaving.forEach((key, former) -> {
+                    Http3Listener udp = former.overlaps(address) ? http3.remove(key) : null;
+                    if (udp != null) {
+                        udp.close();
+                    }
+                });
+                open(listener, null, false);
+                return true;
+            } catch (StagingException e) {
+                LOG.error("{}; this node is without that listener until the next revision", e.getMessage());
+                Optional.ofNullable(fresh.remove(Key.of(listener))).ifPresent(BoundListener::close);
+                return false;
+            }
+        }
+
+        @Override
+        public void discard() {
+            fresh.values().forEach(BoundListener::close);
+            closeAll(freshHttp3.values());
+        }
     }
 
     /** A loop, because a method reference would load the classes of HTTP/3. */
@@ -149,7 +235,10 @@ public final class ListenerSet {
     }
 
     private synchronized void activate(
-            List<Listener> wanted, Map<Key, BoundListener> fresh, Map<String, @Nullable ListenerTlsContext> fronts) {
+            List<Listener> wanted,
+            AddressLists lists,
+            Map<Key, BoundListener> fresh,
+            Map<String, @Nullable ListenerTlsContext> fronts) {
         tls.activate(fronts.values().stream().filter(Objects::nonNull).toList());
         Map<Key, BoundListener> before = new LinkedHashMap<>(live);
         Map<Key, BoundListener> next = new LinkedHashMap<>();
@@ -164,13 +253,16 @@ public final class ListenerSet {
             if (kept == null) {
                 opening.add(bound);
             }
-            bound.gate().update(listener, fronts.get(listener.name()));
+            bound.gate().update(listener, lists, fronts.get(listener.name()));
             next.put(Key.of(listener), bound);
             addresses.put(listener.name(), bound.local());
         }
         live = next;
         listening = Map.copyOf(addresses);
-        before.values().forEach(BoundListener::close);
+        for (BoundListener removed : before.values()) {
+            removed.gate().remove();
+            removed.close();
+        }
         opening.forEach(closed ? BoundListener::close : BoundListener::accept);
     }
 
@@ -192,6 +284,7 @@ public final class ListenerSet {
         BoundListener bound = binder.bind(
                 listener,
                 new ListenerState(listener, own),
+                false,
                 secured == null ? null : () -> Objects.requireNonNull(peerTls).get());
         peerListener = bound;
         bound.accept();

@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects a listener's certificate by SNI: exact name, then wildcard, then the default. Among several it picks a key
- * type that the client supports, ECDSA before RSA. Immutable.
+ * type that the client supports, ECDSA before RSA. One that is outside its validity period is selected only if no other fits. Immutable.
  *
  * @param <C> a certificate ready for use
  */
 public final class CertificateTable<C> {
     /** @param order lower is preferred */
-    private record Candidate<C>(C certificate, KeyType key, CoveredNames names, int order) {}
+    private record Candidate<C>(
+            C certificate, KeyType key, CoveredNames names, long fromMillis, long untilMillis, int order) {}
 
     private final Map<String, List<Candidate<C>>> exact = new HashMap<>();
     private final Map<String, List<Candidate<C>>> bySuffix = new HashMap<>();
@@ -30,6 +31,11 @@ public final class CertificateTable<C> {
         CoveredNames names(C certificate);
 
         KeyType key(C certificate);
+
+        /** The validity period, in Unix milliseconds. */
+        long fromMillis(C certificate);
+
+        long untilMillis(C certificate);
     }
 
     /**
@@ -42,7 +48,13 @@ public final class CertificateTable<C> {
         for (C certificate : certificates) {
             KeyType key = description.key(certificate);
             int order = key == KeyType.RSA ? certificates.size() + all.size() : all.size();
-            all.add(new Candidate<>(certificate, key, description.names(certificate), order));
+            all.add(new Candidate<>(
+                    certificate,
+                    key,
+                    description.names(certificate),
+                    description.fromMillis(certificate),
+                    description.untilMillis(certificate),
+                    order));
         }
         all.sort(java.util.Comparator.comparingInt(Candidate::order));
         for (Candidate<C> one : all) {
@@ -63,26 +75,36 @@ public final class CertificateTable<C> {
     }
 
     /** Null if the client must be rejected (unrecognized_name, RFC 6066 §3). */
-    public @Nullable C choose(ClientHello hello) {
+    public @Nullable C choose(ClientHello hello, long nowMillis) {
         String name = hello.serverName();
-        List<Candidate<C>> named = name.isEmpty() ? null : exact.get(name);
-        if (named == null && !name.isEmpty()) {
-            int dot = name.indexOf('.');
-            named = dot > 0 ? bySuffix.get(name.substring(dot)) : null;
+        int dot = name.indexOf('.');
+        List<Candidate<C>> named = exact.getOrDefault(name, List.of());
+        C valid = valid(named, hello, nowMillis);
+        if (valid != null) {
+            return valid;
         }
-        if (named != null) {
-            return fitting(named, hello);
-        }
-        return strict || standard.isEmpty() ? null : fitting(standard, hello);
+        List<Candidate<C>> wildcards = dot > 0 ? bySuffix.getOrDefault(name.substring(dot), List.of()) : List.of();
+        List<Candidate<C>> others = named.isEmpty() && wildcards.isEmpty() && !strict ? standard : wildcards;
+        valid = valid(others, hello, nowMillis);
+        return valid != null ? valid : fitting(named.isEmpty() ? others : named, hello);
     }
 
-    private C fitting(List<Candidate<C>> candidates, ClientHello hello) {
+    private @Nullable C valid(List<Candidate<C>> candidates, ClientHello hello, long nowMillis) {
+        for (Candidate<C> one : candidates) {
+            if (hello.keys().contains(one.key) && one.fromMillis <= nowMillis && nowMillis <= one.untilMillis) {
+                return one.certificate;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable C fitting(List<Candidate<C>> candidates, ClientHello hello) {
         for (Candidate<C> candidate : candidates) {
             if (hello.keys().contains(candidate.key)) {
                 return candidate.certificate;
             }
         }
-        return candidates.get(0).certificate;
+        return candidates.isEmpty() ? null : candidates.get(0).certificate;
     }
 
     /** The hosts that a certificate covers, for allocation-free lookups on the request path. Immutable. */

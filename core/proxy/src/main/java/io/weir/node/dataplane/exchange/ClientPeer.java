@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
-import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
+import io.weir.node.state.AddressLists.Networks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ public record ClientPeer(byte[] address, byte[] text, boolean trusted, boolean s
         private final ListenerState gate;
         private final boolean secure;
         private @Nullable ClientPeer peer;
-        private @Nullable TrustedProxies peerTrust;
+        private @Nullable Networks peerTrust;
 
         /** @param secure whether the connection is over TLS */
         public PeerResolver(ListenerState gate, boolean secure) {
@@ -32,12 +32,14 @@ public record ClientPeer(byte[] address, byte[] text, boolean trusted, boolean s
 
         @SuppressWarnings("ReferenceEquality") // recomputed when a revision changes the trusted networks
         public ClientPeer of(Channel channel) {
-            TrustedProxies trust = gate.settings().trust();
+            Networks trust = gate.settings().trust();
             ClientPeer known = peer;
-            if (known == null || peerTrust != trust) {
+            if (known == null
+                    || peerTrust != trust
+                    || trust.hasLists() && trust.contains(known.address) != known.trusted) {
                 InetAddress address = address(channel);
                 byte[] figures = NetUtil.toAddressString(address).getBytes(StandardCharsets.US_ASCII);
-                known = new ClientPeer(address.getAddress(), figures, trust.trusts(address.getAddress()), secure);
+                known = new ClientPeer(address.getAddress(), figures, trust.contains(address.getAddress()), secure);
                 peer = known;
                 peerTrust = trust;
             }

@@ -84,6 +84,14 @@ public interface ClientStream {
         return false;
     }
 
+    /** The request has announced that it is the last one of its connection. */
+    default void onLastRequest() {}
+
+    /** Null for a request without a client. */
+    default @Nullable ConnectionAdmission admission() {
+        return null;
+    }
+
     /** The client's connection; null for a request without a client. */
     default @Nullable Channel channel() {
         return null;

@@ -293,6 +293,11 @@ final class CurrentRequest implements RequestHead {
     }
 
     @Override
+    public boolean isClientIn(String list) {
+        return sent.isClientIn(list);
+    }
+
+    @Override
     public String listener() {
         return sent.listener();
     }

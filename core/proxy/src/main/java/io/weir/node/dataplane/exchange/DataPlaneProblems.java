@@ -28,6 +28,10 @@ final class DataPlaneProblems {
             Problem.of(502, "websocket-unsupported", "The upstream does not support WebSockets over HTTP/2");
     static final Problem WEBSOCKET_VERSION = Problem.of(426, "websocket-version", "Unsupported WebSocket version");
     static final Problem UNAUTHENTICATED = Problem.of(401, "unauthenticated", "Authentication required");
+    static final Problem CLIENT_CERTIFICATE =
+            UNAUTHENTICATED.withDetail("The client certificate of this connection is missing or no longer valid");
+    static final Problem NO_REVOCATION_LIST = Problem.of(
+            503, "no-revocation-list", "The issuer of the client certificate has no current revocation list");
     static final Problem MISDIRECTED =
             Problem.of(421, "misdirected-request", "The connection's certificate does not cover the requested host");
     static final Problem BAD_EXPECTATION = Problem.of(417, "expectation-failed", "Unsupported expectation");

@@ -92,6 +92,7 @@ public final class DryRunner {
                 snapshot.upstreams(),
                 Map.of(),
                 snapshot.locator(),
+                snapshot.lists(),
                 Map.of()));
         traffic = new LoopExchanges(
                 new LoopContext(
@@ -105,7 +106,8 @@ public final class DryRunner {
                         like.clock()),
                 new UpstreamPools.ConnectionLimits(),
                 Certificates.NONE,
-                Integer.MAX_VALUE);
+                Integer.MAX_VALUE,
+                Duration.ZERO);
     }
 
     private Run current() {
@@ -127,7 +129,11 @@ public final class DryRunner {
             return refused(
                     request, certificate, 0, "no-listener", "There is no HTTP listener " + request.listener() + ".");
         }
-        Run run = new Run(request, certificate, listener.get(), ListenerState.Settings.of(listener.get(), null, null));
+        Run run = new Run(
+                request,
+                certificate,
+                listener.get(),
+                ListenerState.Settings.of(listener.get(), snapshot.lists(), null, null));
         traffic.loop().events().execute(run::start);
         return traffic.loop()
                 .clock()
@@ -194,7 +200,7 @@ public final class DryRunner {
         return new ClientPeer(
                 address,
                 Octets.ascii(client),
-                settings.trust().trusts(address),
+                settings.trust().contains(address),
                 listener.tls().isPresent());
     }
 

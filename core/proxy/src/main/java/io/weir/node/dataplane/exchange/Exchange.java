@@ -270,6 +270,9 @@ public final class Exchange {
         HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
         progress.keepAlive = request.keepsConnection();
+        if (!progress.keepAlive && fields.upgrade() < 0) {
+            client().onLastRequest();
+        }
         // NTLM and Negotiate need one connection for several requests.
         if (terms.maxAgeNanos() != 0
                 && progress.keepAlive
@@ -313,6 +316,7 @@ public final class Exchange {
 
     private void useDatabases() {
         request.locateWith(snapshot.locator());
+        request.useLists(snapshot.lists());
         record.geo = snapshot.document().defaults().geo();
     }
 
@@ -326,15 +330,21 @@ public final class Exchange {
             reply(200, AcmeChallengeResponder.CONTENT_TYPE, proof);
             return;
         }
+        ConnectionAdmission admission = client().admission();
+        Problem notAdmitted = admission == null ? null : admission.denial();
         tellClientCertificate();
         record.routingHeaders = snapshot.routing().headers();
         HeaderTable fields = request.headers();
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
+        problem = notAdmitted == null ? problem : notAdmitted;
         problem = problem == null ? RequestChecks.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
         progress.expectsContinue = expects && !DataPlaneProblems.BAD_EXPECTATION.equals(problem);
         if (!passesListenerGuard(terms)) {
             return;
+        }
+        if (DataPlaneProblems.CLIENT_CERTIFICATE.equals(problem)) {
+            record.denialReason(DenialReason.REVOKED);
         }
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
         if (problem == null && request.hidesParent() && !match.isForwardedAsSent()) {
@@ -588,6 +598,10 @@ public final class Exchange {
 
     /** Call before each attempt. It looks nothing up unless something has changed since the credential was checked. */
     boolean hasLostCredential() {
+        ConnectionAdmission admission = client().admission();
+        if (admission != null && admission.hasLostCertificate()) {
+            return true;
+        }
         Identity identity = context.identity;
         if (identity == null) {
             return false;
@@ -711,7 +725,7 @@ public final class Exchange {
     private void reply(int newStatus, String contentType, byte[] content) {
         boolean unread = progress.decided && !body.ended();
         boolean drained = unread && !progress.expectsContinue && body.left() <= MAX_DRAINED;
-        progress.keepAlive &= !unread || drained;
+        progress.keepAlive &= (!unread || drained) && !isAskedToMove();
         record.status = newStatus;
         HeadBuffer out = loop.headBytes();
         ResponseHeadWriter.writeLocal(out, newStatus, contentType, content.length, preparedRoute, this, loop);
@@ -780,6 +794,7 @@ public final class Exchange {
         }
         record.endNanos = System.nanoTime();
         record.head = progress.decided ? request : null;
+        record.unread = progress.decided ? null : request;
         record.bytesIn = progress.decided ? body.data() : 0;
         record.consumer = record.countedAs != null
                 ? record.countedAs
@@ -867,10 +882,11 @@ public final class Exchange {
         return problem;
     }
 
-    /** Ends unbounded exchanges when the node drains. */
+    /** Sets the end of a tunnel if its connection drains. */
     public void onDrain() {
-        if (phase == Phase.TUNNEL) {
-            forwarding.tunnel().closeAt(traffic.tunnelEndNanos());
+        ConnectionAdmission admission = client().admission();
+        if (phase == Phase.TUNNEL && admission != null && admission.isDraining()) {
+            forwarding.tunnel().closeAt(admission.tunnelEndNanos());
         }
     }
 
@@ -946,7 +962,16 @@ public final class Exchange {
 
     /** Decides on connection reuse before the response head is written. */
     public void decideKeepAlive(boolean bodyDelimited) {
-        progress.keepAlive &= bodyDelimited && body.ended() && !traffic.draining();
+        progress.keepAlive &= bodyDelimited && body.ended() && !isAskedToMove();
+    }
+
+    /** Only HTTP/1 says so in the response. A client of NTLM or Negotiate keeps its connection for as long as possible. */
+    private boolean isAskedToMove() {
+        ConnectionAdmission admission = client().admission();
+        return admission != null
+                && admission.isLeaving()
+                && !client().framesBodies()
+                && (admission.isRetired() || !progress.decided || !BoundConnections.hasCredentials(request));
     }
 
     /** Whether the connection is closed as soon as the response is written. */
@@ -986,7 +1011,7 @@ public final class Exchange {
         if (phase == Phase.TUNNEL) {
             return ResponseHeadWriter.Persistence.UPGRADE;
         }
-        if (!progress.keepAlive || traffic.draining()) {
+        if (!progress.keepAlive) {
             return ResponseHeadWriter.Persistence.CLOSE;
         }
         return request.http10() ? ResponseHeadWriter.Persistence.KEEP_ALIVE : ResponseHeadWriter.Persistence.USUAL;

@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route;
+import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
@@ -65,6 +66,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     /** The connection is authenticated for this client. */
     private boolean bound;
+    /** An endpoint that offers both protocols has no WebSockets over HTTP/2. */
+    private boolean needsHttp1;
 
     private @Nullable WebSocketTunnel tunnel;
 
@@ -86,6 +89,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         connection = null;
         endTranslation();
         tunnel = null;
+        needsHttp1 = false;
         ticket++;
         deadlines.clear();
         relay.clear();
@@ -270,6 +274,11 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     }
 
     @Override
+    public boolean needsHttp1() {
+        return needsHttp1;
+    }
+
+    @Override
     public void onNoConnection(UpstreamFailure failure) {
         fail(failure);
     }
@@ -287,7 +296,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         taken.begin(hedge == null ? sink(taken) : hedge.watch(taken, sink(taken)), isHead());
         if (exchange.webSocket && !taken.requestTunnel(exchange.request)) {
             connection = null;
-            giveUp(DataPlaneProblems.NO_WEBSOCKET);
+            onNoTunnel();
             return;
         }
         upload.begin(taken);
@@ -313,6 +322,19 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         exchange.context.timesSent++;
         taken.sendHead(loop.headBytes(), upload.isEmpty());
         upload.start();
+    }
+
+    /** Nothing was sent, so asking the same endpoint for another connection is no retry. */
+    private void onNoTunnel() {
+        if (needsHttp1 || use.endpoint().protocol() != UpstreamProtocol.AUTO) {
+            giveUp(DataPlaneProblems.NO_WEBSOCKET);
+            return;
+        }
+        needsHttp1 = true;
+        ticket++;
+        endTranslation();
+        exchange.enter(Phase.CONNECT);
+        connect(use.endpoint(), null, System.nanoTime());
     }
 
     private boolean isHead() {
@@ -568,9 +590,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         WebSocketTunnel begun = new WebSocketTunnel(exchange, this, taken);
         tunnel = begun;
         begun.begin(in, start, length);
-        if (traffic.draining()) {
-            begun.closeAt(traffic.tunnelEndNanos());
-        }
+        exchange.onDrain();
     }
 
     WebSocketTunnel tunnel() {

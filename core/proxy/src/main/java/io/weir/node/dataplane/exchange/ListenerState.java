@@ -5,12 +5,12 @@ import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.node.dataplane.decide.SiteTable;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
+import io.weir.node.state.AddressLists;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.decide.GcraRate;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedRequest;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +20,10 @@ public final class ListenerState {
     private final AtomicInteger connections = new AtomicInteger();
     private volatile Settings settings;
     private volatile @Nullable ListenerTlsContext tls;
+    private volatile boolean removed;
+
+    /** What a listener expects on a new connection. Its connections cannot follow a change of this. */
+    public record Framing(boolean proxied, boolean tcp, boolean secure) {}
 
     /**
      * Precomputed settings.
@@ -45,17 +49,17 @@ public final class ListenerState {
             long idleNanos,
             long bodyNanos,
             long maxAgeNanos,
-            TrustedProxies trust,
+            AddressLists.Networks trust,
             @Nullable HeaderName addressHeader,
             ParsedRequest.@Nullable NameTest droppedFromProxies,
             ParsedRequest.@Nullable NameTest droppedFromClients,
             @Nullable SiteTable sites,
-            boolean tcp,
-            boolean proxied,
+            Framing framing,
             boolean http3,
             @Nullable RoutePlan internalRoute) {
 
-        static Settings of(Listener listener, @Nullable ListenerTlsContext tls, @Nullable RoutePlan own) {
+        static Settings of(
+                Listener listener, AddressLists lists, @Nullable ListenerTlsContext tls, @Nullable RoutePlan own) {
             PerAddress perAddress = listener.limits().perAddress();
             return new Settings(
                     listener.name(),
@@ -71,13 +75,12 @@ public final class ListenerState {
                     listener.timeouts().idle().toNanos(),
                     listener.timeouts().body().toNanos(),
                     listener.timeouts().maxAge().toNanos(),
-                    listener.trusted().isEmpty() ? TrustedProxies.NONE : new TrustedProxies(listener.trusted()),
+                    lists.of(listener.trusted()),
                     listener.headers().address().map(HeaderName::of).orElse(null),
                     dropped(listener.headers(), true),
                     dropped(listener.headers(), false),
                     SiteTable.of(listener),
-                    listener.tcp().isPresent(),
-                    listener.proxyProtocol(),
+                    new Framing(listener.proxyProtocol(), listener.tcp().isPresent(), tls != null),
                     tls != null && tls.quic() != null,
                     own);
         }
@@ -106,26 +109,35 @@ public final class ListenerState {
     }
 
     /** @param tls null for plaintext */
-    public ListenerState(Listener listener, @Nullable ListenerTlsContext tls) {
-        this.settings = Settings.of(listener, tls, null);
+    public ListenerState(Listener listener, AddressLists lists, @Nullable ListenerTlsContext tls) {
+        this.settings = Settings.of(listener, lists, tls, null);
         this.tls = tls;
     }
 
     /** @param own handles all requests on this internal listener */
     public ListenerState(Listener listener, RoutePlan own) {
-        this.settings = Settings.of(listener, null, own);
+        this.settings = Settings.of(listener, AddressLists.NONE, null, own);
         this.tls = null;
     }
 
     /** Replaces the route of an internal listener. */
     public void serve(Listener listener, RoutePlan own) {
-        settings = Settings.of(listener, null, own);
+        settings = Settings.of(listener, AddressLists.NONE, null, own);
     }
 
     /** Applies a new revision. */
-    public void update(Listener listener, @Nullable ListenerTlsContext newTls) {
-        settings = Settings.of(listener, newTls, null);
+    public void update(Listener listener, AddressLists lists, @Nullable ListenerTlsContext newTls) {
+        settings = Settings.of(listener, lists, newTls, null);
         tls = newTls;
+    }
+
+    /** The listener is in no revision any more. */
+    public void remove() {
+        removed = true;
+    }
+
+    boolean isRemoved() {
+        return removed;
     }
 
     /** The TLS setup for new connections; null for plaintext. */
@@ -149,7 +161,7 @@ public final class ListenerState {
 
     /** Whether the peer is a trusted proxy, which may represent many clients. */
     public boolean trusts(InetAddress peer) {
-        return settings.trust.trusts(peer.getAddress());
+        return settings.trust.contains(peer.getAddress());
     }
 
     /** The settings of the live revision. */
@@ -171,61 +183,5 @@ public final class ListenerState {
     /** Open connections. */
     public int connections() {
         return connections.get();
-    }
-
-    /** The proxy networks trusted to report a client's address. Immutable. */
-    public static final class TrustedProxies {
-        static final TrustedProxies NONE = new TrustedProxies(List.of());
-
-        private final byte[][] networks;
-        private final int[] bits;
-
-        /** @param cidrs already validated, such as {@code 10.0.0.0/8} or {@code ::1} */
-        TrustedProxies(List<String> cidrs) {
-            networks = new byte[cidrs.size()][];
-            bits = new int[cidrs.size()];
-            for (int i = 0; i < networks.length; i++) {
-                String cidr = cidrs.get(i);
-                int slash = cidr.indexOf('/');
-                networks[i] = literal(slash < 0 ? cidr : cidr.substring(0, slash));
-                bits[i] = slash < 0 ? networks[i].length * 8 : Integer.parseInt(cidr.substring(slash + 1));
-                if (slash >= 0 && networks[i].length == 4 && cidr.contains(":")) { // ::ffff:10.0.0.0/104
-                    bits[i] = bits[i] < 96 ? 32 : bits[i] - 96;
-                }
-            }
-        }
-
-        /** Parses an IP literal. */
-        private static byte[] literal(String address) {
-            try {
-                return InetAddress.getByName(address).getAddress();
-            } catch (UnknownHostException e) {
-                throw new IllegalArgumentException("not an IP address literal: " + address, e);
-            }
-        }
-
-        boolean trusts(byte[] address) {
-            for (int i = 0; i < networks.length; i++) {
-                if (covers(networks[i], bits[i], address)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        private static boolean covers(byte[] network, int bits, byte[] address) {
-            if (network.length != address.length) {
-                return false;
-            }
-            int whole = bits / 8;
-            for (int i = 0; i < whole; i++) {
-                if (network[i] != address[i]) {
-                    return false;
-                }
-            }
-            int rest = bits % 8;
-            int mask = 0xff00 >> rest & 0xff;
-            return rest == 0 || ((network[whole] ^ address[whole]) & mask) == 0;
-        }
     }
 }

@@ -24,6 +24,7 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +49,7 @@ public final class LoopExchanges {
     private final LoopContext loop;
     private final UpstreamPools pools;
     private AcmeChallengeResponder challenges;
-    private final Set<OpenConnection> connections = new HashSet<>();
+    private final OpenConnections connections;
 
     /** Of the exchanges that go on although their client has left. */
     final Set<ClientStream> abandoned = new HashSet<>();
@@ -70,19 +71,22 @@ public final class LoopExchanges {
 
     private final AtomicBoolean used = new AtomicBoolean();
 
-    private boolean draining;
     private boolean aborted;
-    private long drainStartNanos;
-    private long graceNanos;
     private final LogThrottle warnings = new LogThrottle();
 
     /**
      * @param certificates supplies pending ACME challenges
      * @param maxRequests how many requests in progress the heap can hold for this loop
+     * @param grace how long the connections of a removed listener may stay
      */
     public LoopExchanges(
-            LoopContext loop, UpstreamPools.ConnectionLimits gates, Certificates certificates, int maxRequests) {
+            LoopContext loop,
+            UpstreamPools.ConnectionLimits gates,
+            Certificates certificates,
+            int maxRequests,
+            Duration grace) {
         this.loop = loop;
+        this.connections = new OpenConnections(loop, grace, () -> used.setOpaque(true));
         this.maxRequests = maxRequests;
         this.challenges = new AcmeChallengeResponder(certificates);
         this.pools = new UpstreamPools(loop, gates);
@@ -237,55 +241,20 @@ public final class LoopExchanges {
         }
     }
 
-    public void opened(OpenConnection connection) {
-        connections.add(connection);
-        used.setOpaque(true);
-        loop.recorder().connectionOpened();
-    }
-
-    /** Replaces a connection's handler after a protocol switch. */
-    public void handedOver(OpenConnection from, OpenConnection to) {
-        connections.remove(from);
-        connections.add(to);
-    }
-
-    public void closed(OpenConnection connection) {
-        connections.remove(connection);
-        loop.recorder().connectionClosed();
-    }
-
     boolean isAborted() {
         return aborted;
     }
 
     /** What a drain waits for. */
     public int unfinished() {
-        return connections() + abandoned.size();
-    }
-
-    /** Whether connections are to be closed as soon as nothing is in flight on them. */
-    public boolean draining() {
-        return draining;
-    }
-
-    /** Closes idle connections now, and the others when their exchanges finish. */
-    public void drain(long newGraceNanos) {
-        draining = true;
-        drainStartNanos = System.nanoTime();
-        graceNanos = newGraceNanos;
-        new ArrayList<>(connections).forEach(OpenConnection::drain);
-    }
-
-    /** When a WebSocket is closed while the node drains. */
-    long tunnelEndNanos() {
-        return drainStartNanos + WebSocketTunnel.closeAfterNanos(graceNanos, loop.random());
+        return connections.size() + abandoned.size();
     }
 
     /** Closes all connections now. */
     public void abort() {
         aborted = true;
         List.copyOf(abandoned).forEach(ClientStream::abort);
-        new ArrayList<>(connections).forEach(OpenConnection::abort);
+        connections.abort();
         pools.closeIdle();
     }
 
@@ -294,9 +263,8 @@ public final class LoopExchanges {
         return connections.size() + pools.open();
     }
 
-    /** Open client connections. */
-    public int connections() {
-        return connections.size();
+    public OpenConnections connections() {
+        return connections;
     }
 
     /**
@@ -430,15 +398,6 @@ public final class LoopExchanges {
             String response = certificates.httpChallenge(request.text(token, request.pathEnd()));
             return response == null ? null : response.getBytes(StandardCharsets.US_ASCII);
         }
-    }
-
-    /** A client connection that can be drained or aborted. Confined to its loop. */
-    public interface OpenConnection {
-        /** Closes once idle, and rejects new requests if the protocol can signal that. */
-        void drain();
-
-        /** Closes it at once. */
-        void abort();
     }
 
     /** One loop's retry budget and active requests for an upstream. Outlives revisions. */

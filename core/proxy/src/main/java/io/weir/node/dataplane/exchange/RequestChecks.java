@@ -2,19 +2,15 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.decide.SiteTable;
-import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
 import io.weir.policy.api.RouteMatch;
-import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.WebSocketHandshake;
-import io.weir.protocol.http.value.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies the client and checks that a request is acceptable, before any filter runs. */
@@ -92,55 +88,5 @@ final class RequestChecks {
             return DataPlaneProblems.WEBSOCKET_VERSION;
         }
         return DataPlaneProblems.BAD_HANDSHAKE.withDetail(fault.text());
-    }
-
-    /**
-     * Finds the client behind trusted proxies: the last address in {@code X-Forwarded-For} that is not itself one of them.
-     * Only used where the peer is trusted.
-     */
-    static final class ForwardedChain {
-
-        private ForwardedChain() {}
-
-        /**
-         * The client address, or null if the headers contain none.
-         *
-         * @param source the header to read in place of {@code X-Forwarded-For}
-         */
-        static byte @Nullable [] client(ParsedRequest request, TrustedProxies trust, @Nullable HeaderName source) {
-            HeaderTable fields = request.headers();
-            byte[] best = null;
-            for (int field = fields.count() - 1; field >= 0; field--) {
-                boolean reports = source == null
-                        ? fields.known(field) == KnownHeader.X_FORWARDED_FOR
-                        : source.matches(request.buffer(), fields.nameStart(field), fields.nameEnd(field));
-                if (!reports) {
-                    continue;
-                }
-                String[] elements = request.text(fields.valueStart(field), fields.valueEnd(field))
-                        .split(",", -1);
-                for (int i = elements.length - 1; i >= 0; i--) {
-                    byte[] address = address(elements[i].trim());
-                    if (address == null) {
-                        return best; // entries before a malformed one were not written by a trusted proxy
-                    }
-                    best = address;
-                    if (!trust.trusts(address)) {
-                        return address;
-                    }
-                }
-            }
-            return best;
-        }
-
-        private static byte @Nullable [] address(String text) {
-            String bare = text;
-            if (text.startsWith("[") && text.indexOf(']') > 0) {
-                bare = text.substring(1, text.indexOf(']'));
-            } else if (text.indexOf(':') > 0 && text.indexOf(':') == text.lastIndexOf(':')) {
-                bare = text.substring(0, text.indexOf(':'));
-            }
-            return IpAddress.parse(bare);
-        }
     }
 }

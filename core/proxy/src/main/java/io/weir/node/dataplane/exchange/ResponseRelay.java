@@ -43,7 +43,7 @@ final class ResponseRelay {
     /** Returns whether the response is a stream of events. */
     boolean begin(ParsedResponse head, boolean ended) {
         eventStream = !ended && EventStream.is(head);
-        if (!ended && exchange.credentialLifetime != null) {
+        if (!ended) {
             length(head);
         }
         exchange.record.status = head.status();

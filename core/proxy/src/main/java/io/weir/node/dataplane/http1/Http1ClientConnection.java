@@ -18,11 +18,12 @@ import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientPeer.PeerResolver;
 import io.weir.node.dataplane.exchange.ClientStream;
+import io.weir.node.dataplane.exchange.ConnectionAdmission;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
+import io.weir.node.dataplane.exchange.OpenConnection;
 import io.weir.node.dataplane.http2.Http2ClientConnection;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
@@ -36,6 +37,8 @@ import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,9 +53,13 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private static final Logger LOG = LoggerFactory.getLogger(Http1ClientConnection.class);
     private static final byte[] VIA = Octets.ascii("Via: 1.1 weir\r\n");
 
+    /** A connection that was used this recently may have the next request on its way, which a close would lose. */
+    private static final long QUIET_NANOS = 1_000_000_000L;
+
     private final LoopExchanges traffic;
     private final LoopContext loop;
     private final ListenerState gate;
+    private final ListenerState.Framing framing;
     private final @Nullable TlsConnection tls;
     private final TimerEntry clock = new TimerEntry() {
         @Override
@@ -68,6 +75,9 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private final Http1ResponseWriter response = new Http1ResponseWriter(this);
     private @Nullable Exchange exchange;
     private @Nullable ChannelHandlerContext context;
+    private @Nullable ConnectionAdmission admission;
+    private @Nullable HalfClosedClient halfClosed;
+    private long idleSinceNanos;
     private boolean counted;
     private boolean closing;
     private boolean tunnel;
@@ -81,6 +91,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;
+        this.framing = gate.settings().framing();
         this.age = new ConnectionAge(System.nanoTime(), loop.random());
         this.tls = tls;
         this.peer = new PeerResolver(gate, tls != null);
@@ -91,11 +102,12 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     public void channelActive(ChannelHandlerContext newContext) {
         context = newContext;
         channel = newContext.channel();
-        detector.begin();
-        traffic.opened(this);
+        admission = traffic.connections().opened(this, newContext.channel(), gate, framing, tls);
         counted = gate.enter();
-        setDeadline(System.nanoTime()
+        idleSinceNanos = System.nanoTime();
+        setDeadline(idleSinceNanos
                 + (tls == null ? gate.settings().idleNanos() : gate.settings().headNanos()));
+        detector.begin();
         if (!counted) {
             loop.recorder().connectionRefused(gate.name(), ConnectionRefusal.CONNECTIONS);
             gate.leave(); // a rejected connection must not occupy a slot
@@ -106,6 +118,9 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         loop.timer().remove(clock);
+        if (halfClosed != null) {
+            loop.timer().remove(halfClosed);
+        }
         closing = true;
         if (tls != null) {
             tls.end(TlsHandshakeOutcome.GONE);
@@ -119,7 +134,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         if (counted) {
             gate.leave();
         }
-        traffic.closed(this);
+        admission().closed();
     }
 
     @Override
@@ -138,7 +153,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     Http2ClientConnection switchToHttp2() {
         loop.timer().remove(clock);
         closing = true;
-        Http2ClientConnection next = Http2ClientConnection.after(this, counted, traffic, gate, tls);
+        Http2ClientConnection next = Http2ClientConnection.after(admission(), counted, traffic, gate, tls);
         context().pipeline().replace(this, "http2", next);
         return next;
     }
@@ -192,14 +207,20 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         if (closing) {
             return;
         }
-        if (!keeps || traffic.draining()) {
+        if (!keeps) {
             closeAfterResponse(false);
             return;
         }
-        setDeadline(System.nanoTime() + gate.settings().idleNanos());
+        awaitRequest();
         if (!requests.isEmpty()) {
             requests.feed();
         }
+    }
+
+    void awaitRequest() {
+        idleSinceNanos = System.nanoTime();
+        setDeadline(idleSinceNanos
+                + (admission().isRetired() ? QUIET_NANOS : gate.settings().idleNanos()));
     }
 
     @Override
@@ -213,7 +234,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         closing = true;
         requests.drop();
         setDeadline(System.nanoTime() + gate.settings().bodyNanos()); // a slow client still has the end to read
-        if (wasBlocked && !traffic.draining()) {
+        if (wasBlocked && !traffic.connections().isDraining()) {
             // When the kernel is short of memory, it resets closed sockets that still have data to send.
             LingeringClose.begin(context(), tls, LingeringClose.MAX_NANOS, LingeringClose.MAX_NANOS, this::setDeadline);
         } else if (lingering) {
@@ -229,13 +250,28 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     }
 
     @Override
-    public void drain() {
-        Exchange current = exchange;
-        if (current != null) {
-            current.onDrain();
-        } else if (requests.isEmpty() && !closing) {
-            closeAfterResponse(false);
+    public void retire() {
+        if (exchange == null && requests.isEmpty() && !closing) {
+            setDeadline(idleSinceNanos + QUIET_NANOS);
         }
+    }
+
+    @Override
+    public void drain() {
+        retire();
+        forEachExchange(Exchange::onDrain);
+    }
+
+    @Override
+    public void forEachExchange(Consumer<Exchange> action) {
+        if (exchange != null) {
+            action.accept(exchange);
+        }
+    }
+
+    @Override
+    public ConnectionAdmission admission() {
+        return Objects.requireNonNull(admission, "not connected");
     }
 
     /** Closes at once; the client sees a truncated response. */
@@ -255,6 +291,8 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         Exchange current = exchange;
         if (current != null && !closing) {
             current.onDeadline();
+        } else if (!closing && admission().isRetired()) {
+            closeAfterResponse(false);
         } else if (closing || tls == null) {
             abort();
         } else {
@@ -353,6 +391,9 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     public void sendHead(
             ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         Exchange current = exchange;
+        if (halfClosed != null) {
+            halfClosed.onResponse();
+        }
         if (current != null) {
             response.begin(current, head, framing, in, start, length, ended);
             if (head.status() == 101) {
@@ -361,9 +402,18 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         }
     }
 
-    /** Enables half-close. */
     private void beginTunnel() {
         tunnel = true;
+        allowHalfClosure();
+    }
+
+    /** Such a client may end its output at once, as {@code nc -N} and BusyBox's wget do. */
+    @Override
+    public void onLastRequest() {
+        allowHalfClosure();
+    }
+
+    private void allowHalfClosure() {
         if (tls == null && channel().config() instanceof DuplexChannelConfig duplex) {
             duplex.setAllowHalfClosure(true);
         }
@@ -371,6 +421,9 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
 
     @Override
     public void sendPart(ByteBuf in, int start, int length, boolean ended) {
+        if (halfClosed != null) {
+            halfClosed.onResponse();
+        }
         response.part(in, start, length, ended);
         if (ended && tunnel) {
             Channel known = channel();
@@ -393,6 +446,26 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         }
     }
 
+    /** The client has ended its output after its last request, or it has left. Only a response can tell which. */
+    private void inputEnded() {
+        if (closing || exchange == null) {
+            channel().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        } else if (halfClosed == null) {
+            halfClosed = new HalfClosedClient(this, loop);
+            abortIfIncomplete();
+        }
+    }
+
+    /** The rest of the request will never come. */
+    void abortIfIncomplete() {
+        if (halfClosed != null
+                && exchange != null
+                && requests.isEmpty()
+                && !exchange.bodyReader().ended()) {
+            abort();
+        }
+    }
+
     @Override
     public void sendTrailers(byte[] lines) {
         response.trailers(lines);
@@ -404,7 +477,9 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
             tunnelInputEnded();
             return;
         }
-        if (event instanceof SslHandshakeCompletionEvent handshake) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded();
+        } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             detector.onHandshake(handshake);
         } else if (tls != null && event instanceof SslCloseCompletionEvent) {
             context.close(); // as when a plain connection ends

@@ -62,6 +62,7 @@ final class Http1InputBuffer {
             feeding = false;
         }
         adjustReading();
+        connection.abortIfIncomplete();
     }
 
     /** Whether there may be more to do. */

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Detects a connection's HTTP version: by ALPN over TLS, by the first bytes in plaintext (RFC 9113 §3). */
 final class ProtocolDetector {
+    private static final String HTTP1 = "http/1.1";
+
     private final Http1ClientConnection connection;
     private final @Nullable TlsConnection tls;
     private boolean undecided;
@@ -22,6 +24,8 @@ final class ProtocolDetector {
 
     void begin() {
         undecided = tls == null && supports("h2c");
+        // Until the protocol is known, only the listener itself is judged.
+        connection.admission().established(connection, tls == null && !undecided ? HTTP1 : null);
     }
 
     private boolean supports(String protocol) {
@@ -32,7 +36,7 @@ final class ProtocolDetector {
     void reject() {
         if (tls != null) {
             connection.abort(); // an error response is not worth a handshake
-        } else if (supports("http/1.1")) {
+        } else if (supports(HTTP1)) {
             connection.currentExchange().reject(Exchange.TOO_MANY_CONNECTIONS);
         } else {
             connection.switchToHttp2().reject();
@@ -58,8 +62,10 @@ final class ProtocolDetector {
             connection.switchToHttp2(in);
             return false;
         }
-        if (!supports("http/1.1")) {
+        if (!supports(HTTP1)) {
             connection.currentExchange().reject(Exchange.HTTP2_ONLY);
+        } else {
+            connection.admission().established(connection, HTTP1);
         }
         return true;
     }
@@ -76,7 +82,8 @@ final class ProtocolDetector {
         } else if (known.isHttp2()) {
             connection.switchToHttp2();
         } else {
-            connection.setDeadline(System.nanoTime() + connection.settings().idleNanos());
+            connection.awaitRequest();
+            connection.admission().established(connection, HTTP1);
         }
     }
 }

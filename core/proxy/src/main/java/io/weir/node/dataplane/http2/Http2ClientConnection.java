@@ -19,10 +19,12 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientPeer.PeerResolver;
+import io.weir.node.dataplane.exchange.ConnectionAdmission;
+import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
+import io.weir.node.dataplane.exchange.OpenConnection;
 import io.weir.node.dataplane.http2.Http2ConnectionLifecycle.HeaderTimeout;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.http2.Http2ServerCodec.StreamStateListener;
@@ -32,6 +34,7 @@ import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.tls.TlsConnection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private final @Nullable TlsConnection tls;
     private final PeerResolver peer;
     private final boolean counted;
+    private final ConnectionAdmission admission;
     private final Http2ServerCodec wire;
     private final Runnable flush = this::flushNow;
     private final Http2FloodLimits floodLimits = new Http2FloodLimits(System.nanoTime());
@@ -65,21 +69,21 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private final Pace pace = new Pace();
     private long unwritableSinceNanos;
 
-    /** Takes over from {@code before}; {@code counted} if the listener has already counted the connection. */
+    /** Takes over from the handler for HTTP/1; {@code counted} if the listener has already counted the connection. */
     public static Http2ClientConnection after(
-            OpenConnection before,
+            ConnectionAdmission admission,
             boolean counted,
             LoopExchanges traffic,
             ListenerState gate,
             @Nullable TlsConnection tls) {
-        Http2ClientConnection connection =
-                new Http2ClientConnection(traffic, gate, tls, counted, Http2ServerCodec.of(traffic, gate.settings()));
-        traffic.handedOver(before, connection);
+        Http2ClientConnection connection = new Http2ClientConnection(
+                admission, traffic, gate, tls, counted, Http2ServerCodec.of(traffic, gate.settings()));
         traffic.loop().recorder().http2Connection(true);
         return connection;
     }
 
     private Http2ClientConnection(
+            ConnectionAdmission admission,
             LoopExchanges traffic,
             ListenerState gate,
             @Nullable TlsConnection tls,
@@ -94,6 +98,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         this.errors = new StreamErrors(this, wire, floodLimits);
         this.lifetime = new Http2ConnectionLifecycle(this, loop.timer());
         this.counted = counted;
+        this.admission = admission;
         this.peer = new PeerResolver(gate, tls != null);
         wire.decoder().frameListener(new ClientFrameListener(this, wire));
         wire.connection().addListener(new StreamStateListener(this, wire));
@@ -107,8 +112,9 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         widen(connection().connectionStream(), Http2ServerCodec.CONNECTION_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
         lifetime.setDeadline(gate.settings().headNanos());
         flushSoon();
-        if (traffic.draining()) {
-            drain();
+        admission.established(this, tls == null ? "h2c" : "h2");
+        if (admission.isRetired()) {
+            retire();
         }
     }
 
@@ -207,6 +213,9 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         errors.opened(id);
         loop.recorder().http2Stream(true);
         lifetime.streamOpened();
+        if (admission.isLeaving() && !lifetime.isDraining()) {
+            loop.events().execute(this::retire);
+        }
     }
 
     void streamClosed() {
@@ -215,13 +224,32 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     }
 
     @Override
-    public void drain() {
-        if (!closing) {
-            if (!lifetime.isDraining()) {
-                lifetime.drain();
-            }
-            wire.forEachStream(Http2ClientStream::onDrain);
+    public void askToMove() {
+        retire();
+    }
+
+    @Override
+    public void retire() {
+        if (!closing && !lifetime.isDraining()) {
+            lifetime.drain();
         }
+    }
+
+    @Override
+    public void drain() {
+        retire();
+        forEachExchange(Exchange::onDrain);
+    }
+
+    @Override
+    public void forEachExchange(Consumer<Exchange> action) {
+        if (!closing) {
+            wire.forEachStream(stream -> stream.withExchange(action));
+        }
+    }
+
+    ConnectionAdmission admission() {
+        return admission;
     }
 
     /** Sends GOAWAY with the given last stream id. */
@@ -355,7 +383,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             gate.leave();
         }
         loop.recorder().http2Connection(false);
-        traffic.closed(this);
+        admission.closed();
     }
 
     /** Treats a TLS close like the end of a plaintext connection. */

@@ -12,6 +12,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientStream;
+import io.weir.node.dataplane.exchange.ConnectionAdmission;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.FramedRequestBody;
 import io.weir.node.dataplane.exchange.ListenerState;
@@ -27,6 +28,7 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One client stream and its exchange. {@link FramedRequestBody} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
@@ -304,11 +306,9 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         }
     }
 
-    /** The node is being drained. */
-    void onDrain() {
-        Exchange current = exchange;
-        if (current != null) {
-            current.onDrain();
+    void withExchange(Consumer<Exchange> action) {
+        if (exchange != null) {
+            action.accept(exchange);
         }
     }
 
@@ -340,6 +340,11 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     @Override
     public Channel channel() {
         return connection.channel();
+    }
+
+    @Override
+    public ConnectionAdmission admission() {
+        return connection.admission();
     }
 
     @Override

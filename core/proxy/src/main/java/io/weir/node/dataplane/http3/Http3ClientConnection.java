@@ -16,11 +16,14 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SniCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.collection.LongObjectHashMap;
+import io.weir.config.model.Listener;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientPeer.PeerResolver;
+import io.weir.node.dataplane.exchange.ConnectionAdmission;
+import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
+import io.weir.node.dataplane.exchange.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.http2.Http2FloodLimits;
 import io.weir.node.dataplane.loop.LoopContext;
@@ -36,6 +39,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,6 +69,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
     private final Runnable flushStreams = this::flushStreams;
     private final Runnable flush = this::flush;
     private boolean flushDue;
+    private @Nullable ConnectionAdmission admission;
     private boolean admitted;
     private boolean established;
     private final int maxStreams;
@@ -99,7 +104,8 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         admitted = refusal == null;
         if (refusal == null) {
             loop.sockets().countQuic(channel);
-            traffic.opened(this);
+            admission = traffic.connections()
+                    .opened(this, channel, gate, gate.settings().framing(), tls);
         } else {
             loop.recorder().connectionRefused(gate.name(), refusal);
         }
@@ -150,6 +156,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
                         new Http3ServerConnectionHandler(
                                 requests, null, null, new DefaultHttp3SettingsFrame(settings), true));
         lifecycle.established();
+        admission().established(this, Listener.ListenerTls.HTTP3);
     }
 
     /** A unidirectional stream, to which Netty has added its handlers. */
@@ -175,7 +182,11 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
             countWasted();
             return false;
         }
-        return lifecycle.streamOpened(stream.id());
+        boolean accepted = lifecycle.streamOpened(stream.id());
+        if (admission().isLeaving()) {
+            askToMove();
+        }
+        return accepted;
     }
 
     /** @param complete whether the library has the whole response */
@@ -233,8 +244,14 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         }
     }
 
+    @Override
+    public void askToMove() {
+        lifecycle.drain();
+    }
+
     /** Takes no new requests, and closes after the last response. */
-    void goAway() {
+    @Override
+    public void retire() {
         if (established) {
             lifecycle.drain();
         } else {
@@ -244,8 +261,17 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void drain() {
-        goAway();
+        retire();
         List.copyOf(streams.values()).forEach(Http3ClientStream::onDrain);
+    }
+
+    @Override
+    public void forEachExchange(Consumer<Exchange> action) {
+        List.copyOf(streams.values()).forEach(stream -> stream.withExchange(action));
+    }
+
+    ConnectionAdmission admission() {
+        return Objects.requireNonNull(admission, "not connected");
     }
 
     @Override
@@ -269,7 +295,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         if (admitted) {
             tls.end(TlsHandshakeOutcome.GONE);
             gate.leave();
-            traffic.closed(this);
+            admission().closed();
         }
         socket.closed(this);
     }

@@ -10,6 +10,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientStream;
+import io.weir.node.dataplane.exchange.ConnectionAdmission;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
@@ -25,6 +26,7 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,7 +201,7 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
         } else if (served && response.isSent()) {
             if (channel.isOpen()
                     && !channel.isInputShutdown()
-                    && !connection.traffic().draining()) {
+                    && !connection.admission().isDraining()) {
                 linger();
             } else {
                 finish();
@@ -316,6 +318,17 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
     @Override
     public TlsConnection tls() {
         return connection.tls();
+    }
+
+    void withExchange(Consumer<Exchange> action) {
+        if (exchange != null) {
+            action.accept(exchange);
+        }
+    }
+
+    @Override
+    public ConnectionAdmission admission() {
+        return connection.admission();
     }
 
     @Override

@@ -297,7 +297,7 @@ final class QuicSocket extends ChannelDuplexHandler {
 
     /** Any thread. */
     void drain() {
-        loop.events().execute(() -> List.copyOf(connections).forEach(Http3ClientConnection::goAway));
+        loop.events().execute(() -> List.copyOf(connections).forEach(Http3ClientConnection::retire));
     }
 
     /** Any thread. Completes when the loop has no more to do with the socket. */

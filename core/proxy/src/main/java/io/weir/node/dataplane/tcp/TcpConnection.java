@@ -6,9 +6,10 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.weir.node.dataplane.exchange.ConnectionAdmission;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
+import io.weir.node.dataplane.exchange.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
@@ -25,6 +26,7 @@ import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.state.UpstreamPlan;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,7 @@ public final class TcpConnection implements OpenConnection {
     private final LoopContext loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
+    private final ListenerState.Framing framing;
     private final boolean proxied;
     private final TcpSide client = new TcpSide(this);
     private final SniRouter router;
@@ -59,6 +62,7 @@ public final class TcpConnection implements OpenConnection {
     private TcpMeter meter = TcpMeter.NONE;
     private long idleNanos;
     private boolean counted;
+    private @Nullable ConnectionAdmission admission;
 
     private enum Phase {
         /** Waiting for the client's first bytes to choose the upstream. */
@@ -77,6 +81,7 @@ public final class TcpConnection implements OpenConnection {
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;
+        this.framing = gate.settings().framing();
         this.tls = tls;
         this.proxied = proxied;
         this.router = new SniRouter(this, client, tls);
@@ -112,7 +117,7 @@ public final class TcpConnection implements OpenConnection {
         if (side != client) {
             return;
         }
-        traffic.opened(this);
+        admission = traffic.connections().opened(this, client.channel(), gate, framing, tls);
         if (!(client.channel().remoteAddress() instanceof InetSocketAddress peer)) {
             finish(TcpCloseReason.CLIENT_RESET); // already disconnected
             return;
@@ -197,6 +202,10 @@ public final class TcpConnection implements OpenConnection {
 
     /** Connects to the chosen upstream. */
     void connect(UpstreamPlan upstream, String serverName) {
+        admission().established(this, null);
+        if (admission().denial() != null) {
+            finish(TcpCloseReason.BAD_START);
+        }
         if (phase != Phase.START) {
             return;
         }
@@ -299,12 +308,21 @@ public final class TcpConnection implements OpenConnection {
         loop.timer().set(clock, nanos);
     }
 
-    /** Established connections continue until the node stops. */
+    /** Established connections continue until the grace time is over. */
     @Override
     public void drain() {
         if (phase == Phase.START) {
             finish(TcpCloseReason.STOPPED);
         }
+    }
+
+    @Override
+    public void onCertificateInvalid() {
+        finish(TcpCloseReason.CREDENTIAL_ENDED);
+    }
+
+    private ConnectionAdmission admission() {
+        return Objects.requireNonNull(admission, "not connected");
     }
 
     @Override
@@ -369,6 +387,6 @@ public final class TcpConnection implements OpenConnection {
             gate.leave();
             loop.recorder().tcpEnded(summary.ended());
         }
-        traffic.closed(this);
+        admission().closed();
     }
 }

@@ -136,7 +136,13 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
                     case CLOSED, BAD_START -> true;
                     case IDLE -> outputEnded; // a FIN would look like a normal end of stream
                     case STOPPED -> unsent() == 0;
-                    case CLIENT_RESET, BACKEND_RESET, CONNECT_FAILED, OVERLOADED, NO_ENDPOINT, NO_UPSTREAM -> false;
+                    case CLIENT_RESET,
+                            BACKEND_RESET,
+                            CONNECT_FAILED,
+                            OVERLOADED,
+                            NO_ENDPOINT,
+                            NO_UPSTREAM,
+                            CREDENTIAL_ENDED -> false;
                 };
         if (gone) {
             return;

@@ -9,23 +9,25 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Locale;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
-/** Accepts a backend whose certificate has a trusted chain and one of the names in {@code verify-names}. Immutable. */
+/** Accepts a backend whose certificate has a trusted chain and one of the names in {@code verify-names}, or else the name of the endpoint. Immutable. */
 final class BackendNamesTrust extends RejectAllTrustManager {
-    private final UpstreamTls.Names names;
+    private final UpstreamTls.@Nullable Names names;
     private final X509ExtendedTrustManager chains;
 
-    private BackendNamesTrust(UpstreamTls.Names names, X509ExtendedTrustManager chains) {
+    private BackendNamesTrust(UpstreamTls.@Nullable Names names, X509ExtendedTrustManager chains) {
         this.names = names;
         this.chains = chains;
     }
 
     /** @param anchors empty for the system's authorities */
-    static TrustManager of(UpstreamTls.Names names, List<X509Certificate> anchors) throws IOException {
+    static TrustManager of(UpstreamTls.@Nullable Names names, List<X509Certificate> anchors) throws IOException {
         try {
             TrustManager[] chains = anchors.isEmpty() ? ofSystem() : TlsContexts.trusting(anchors);
             return new BackendNamesTrust(names, (X509ExtendedTrustManager) chains[0]);
@@ -45,7 +47,12 @@ final class BackendNamesTrust extends RejectAllTrustManager {
         chains.checkServerTrusted(chain, type, engine);
         CertificateHosts hosts = CertificateHosts.of(chain[0]);
         List<String> uris = CertificateHosts.uris(chain[0]);
-        if (names.dns().stream().noneMatch(hosts::covers)
+        if (names == null) {
+            if (!hosts.covers(engine.getPeerHost().toLowerCase(Locale.ROOT))) {
+                throw new CertificateException(
+                        "No subject alternative DNS name matching " + engine.getPeerHost() + " found.");
+            }
+        } else if (names.dns().stream().noneMatch(hosts::covers)
                 && names.uris().stream().noneMatch(uris::contains)) {
             throw new CertificateException(
                     "No subject alternative name is among verify-names; it has " + hosts.all() + " and " + uris);

@@ -19,14 +19,21 @@ import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +46,10 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
     private static final Logger LOG = LoggerFactory.getLogger(BackendTlsCompiler.class);
 
     private final TlsResources ports;
-    private final Map<String, WeakReference<UpstreamTlsContext>> byUpstream = new HashMap<>();
+    private final Map<Key, WeakReference<UpstreamTlsContext>> byUpstream = new ConcurrentHashMap<>();
+
+    /** @param irregular for the endpoints whose names {@link EndpointTls#isIrregular are irregular} */
+    private record Key(String upstream, boolean irregular) {}
 
     /** @param blocking reloads changed certificates */
     public BackendTlsCompiler(TlsResources ports, Executor blocking) {
@@ -53,9 +63,9 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
             return null;
         }
         UpstreamTls settings = upstream.tls().get();
-        UpstreamTlsContext context = context(upstream.name(), settings, upstream.protocol());
-
-        return new EndpointTls(context::current, upstream.serverName(endpoint), sessionKey(endpoint));
+        String name = upstream.serverName(endpoint);
+        Key key = new Key(upstream.name(), EndpointTls.isIrregular(name));
+        return new EndpointTls(context(key, settings, upstream.protocol()), name, sessionKey(endpoint));
     }
 
     /** Keeps the sessions of endpoints with the same name apart. A collision only costs a full handshake. */
@@ -63,32 +73,49 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         return 1 + Math.floorMod(endpoint.id().hashCode(), Integer.MAX_VALUE - 1);
     }
 
-    private UpstreamTlsContext context(String upstream, UpstreamTls settings, UpstreamProtocol protocol) {
-        WeakReference<UpstreamTlsContext> known = byUpstream.get(upstream);
+    /** Files that have become unusable do not reject a change that leaves the settings alone. */
+    private UpstreamTlsContext context(Key key, UpstreamTls settings, UpstreamProtocol protocol) {
+        WeakReference<UpstreamTlsContext> known = byUpstream.get(key);
         UpstreamTlsContext context = known == null ? null : known.get();
-        if (context == null || !context.settings().equals(settings) || context.protocol() != protocol) {
-            context = new UpstreamTlsContext(settings, protocol, ports);
+        if (context != null && context.settings().equals(settings) && context.protocol() == protocol) {
+            refresh(key.upstream, context);
+            return context;
         }
+        context = new UpstreamTlsContext(settings, protocol, key.irregular, ports);
         try {
             context.refresh();
         } catch (IOException e) {
-            throw new StagingException("upstream " + upstream + ": tls: " + e.getMessage());
+            throw new StagingException("upstream " + key.upstream + ": tls: " + e.getMessage());
         }
-        byUpstream.put(upstream, new WeakReference<>(context));
+        byUpstream.put(key, new WeakReference<>(context));
         return context;
+    }
+
+    /** For {@code weir status}. Does not block. */
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        byUpstream.forEach((key, known) -> {
+            UpstreamTlsContext context = known.get();
+            String problem = context == null ? null : context.problem;
+            if (problem != null) {
+                problems.add("upstream " + key.upstream
+                        + ": the TLS files cannot be used, and their previous contents stay in use: " + problem);
+            }
+        });
+        return problems.stream().distinct().sorted().toList();
     }
 
     /** Reloads changed files and certificates. Blocks. Failures are logged and change nothing. Returns whether TLS is in use. */
     public synchronized boolean refresh() {
-        for (Iterator<Map.Entry<String, WeakReference<UpstreamTlsContext>>> all =
+        for (Iterator<Map.Entry<Key, WeakReference<UpstreamTlsContext>>> all =
                         byUpstream.entrySet().iterator();
                 all.hasNext(); ) {
-            Map.Entry<String, WeakReference<UpstreamTlsContext>> one = all.next();
+            Map.Entry<Key, WeakReference<UpstreamTlsContext>> one = all.next();
             UpstreamTlsContext context = one.getValue().get();
             if (context == null) {
                 all.remove();
             } else {
-                refresh(one.getKey(), context);
+                refresh(one.getKey().upstream, context);
             }
         }
         return !byUpstream.isEmpty();
@@ -97,21 +124,27 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
     private static void refresh(String upstream, UpstreamTlsContext context) {
         try {
             if (context.refresh()) {
-                LOG.info("upstream {}: the TLS files were reloaded for new connections", upstream);
+                LOG.info(
+                        "upstream {}: its TLS files have changed or a certificate has expired, so its connections are replaced",
+                        upstream);
             }
+            context.problem = null;
         } catch (IOException e) {
-            LOG.warn(
-                    "upstream {}: the TLS files cannot be reloaded, the previous ones stay in use: {}",
-                    upstream,
-                    e.getMessage());
+            if (!Objects.equals(context.problem, e.getMessage())) {
+                LOG.warn(
+                        "upstream {}: the TLS files cannot be reloaded, the previous ones stay in use: {}",
+                        upstream,
+                        e.getMessage());
+            }
+            context.problem = e.getMessage();
         }
     }
 
     /**
-     * The client TLS context of one upstream. Rebuilt with an empty session cache when its trust or certificate changes, so
-     * that old sessions are not resumed. Thread-safe.
+     * The client TLS context of one upstream. Rebuilt with an empty session cache when its trust or certificate changes, or
+     * when a certificate expires that it has accepted. So neither pooled connections nor sessions outlive what admitted them. Thread-safe.
      */
-    private static final class UpstreamTlsContext {
+    private static final class UpstreamTlsContext implements EndpointTls.Contexts {
         private final UpstreamTls settings;
         private final UpstreamProtocol protocol;
         private final TlsResources ports;
@@ -119,9 +152,16 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         private byte[] trustRead = new byte[0];
         private @Nullable CertificateMaterial shown;
         private volatile @Nullable SslContext context;
+        private volatile @Nullable SslContext http1;
+        private final boolean irregular;
+        /** When the first certificate expires that the current context has accepted, in Unix milliseconds. */
+        private final AtomicLong firstExpiry = new AtomicLong(Long.MAX_VALUE);
+        /** Why the files cannot be read again; null if they can. */
+        volatile @Nullable String problem;
 
         /** Unusable until the first {@link #refresh}. */
-        UpstreamTlsContext(UpstreamTls settings, UpstreamProtocol protocol, TlsResources ports) {
+        UpstreamTlsContext(UpstreamTls settings, UpstreamProtocol protocol, boolean irregular, TlsResources ports) {
+            this.irregular = irregular;
             this.settings = settings;
             this.protocol = protocol;
             this.ports = ports;
@@ -136,9 +176,33 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         }
 
         /** Null while the client certificate is unavailable. */
-        @Nullable
-        SslContext current() {
+        @Override
+        public @Nullable SslContext current() {
             return context;
+        }
+
+        @Override
+        public @Nullable SslContext forHttp1() {
+            return http1;
+        }
+
+        /** Certificates that have expired already were not needed for the chain. */
+        @Override
+        public void onHandshake(SSLSession session) {
+            if (!settings.verify()) {
+                return;
+            }
+            try {
+                long now = ports.clock().millis();
+                for (Certificate one : session.getPeerCertificates()) {
+                    long end = ((X509Certificate) one).getNotAfter().toInstant().toEpochMilli();
+                    if (end >= now) {
+                        firstExpiry.accumulateAndGet(end, Math::min);
+                    }
+                }
+            } catch (SSLPeerUnverifiedException resumed) {
+                // The full handshake of this session has been seen.
+            }
         }
 
         /**
@@ -154,11 +218,16 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                     : new byte[0];
             CertificateMaterial own =
                     settings.certificate().map(ports.certificates()::current).orElse(null);
-            if (context != null && Arrays.equals(trust, trustRead) && own == shown) {
+            boolean expired = ports.clock().millis() > firstExpiry.get();
+            if (context != null && Arrays.equals(trust, trustRead) && own == shown && !expired) {
                 return false;
             }
             boolean waits = settings.certificate().isPresent() && own == null;
-            SslContext next = waits ? null : build(trust, Optional.ofNullable(own));
+            SslContext next = waits ? null : build(trust, Optional.ofNullable(own), protocol);
+            http1 = waits || protocol != UpstreamProtocol.AUTO
+                    ? next
+                    : build(trust, Optional.ofNullable(own), UpstreamProtocol.HTTP_1_1);
+            firstExpiry.set(Long.MAX_VALUE);
             boolean changed = context != next;
             trustRead = trust;
             shown = own;
@@ -166,20 +235,21 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
             return changed;
         }
 
-        private SslContext build(byte[] trust, Optional<CertificateMaterial> own) throws IOException {
+        private SslContext build(byte[] trust, Optional<CertificateMaterial> own, UpstreamProtocol offered)
+                throws IOException {
             SslContextBuilder builder = SslContextBuilder.forClient()
                     // Contexts are few and engines long-lived, so the garbage collector frees them.
                     .sslProvider(ports.engine() == TlsEngine.BORINGSSL ? SslProvider.OPENSSL : SslProvider.JDK)
                     .protocols(TlsProfiles.protocols(settings.profile()))
                     .ciphers(TlsProfiles.suites(settings.profile()), SupportedCipherSuiteFilter.INSTANCE)
-                    .applicationProtocolConfig(alpn(protocol))
+                    .applicationProtocolConfig(alpn(offered))
                     .endpointIdentificationAlgorithm(
-                            settings.verify() && settings.names().isEmpty() ? "HTTPS" : null);
+                            settings.verify() && settings.names().isEmpty() && !irregular ? "HTTPS" : null);
             if (!settings.verify()) {
                 builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            } else if (settings.names().isPresent()) {
+            } else if (settings.names().isPresent() || irregular) {
                 builder.trustManager(BackendNamesTrust.of(
-                        settings.names().get(), settings.trust().isPresent() ? anchors(trust) : List.of()));
+                        settings.names().orElse(null), settings.trust().isPresent() ? anchors(trust) : List.of()));
             } else if (settings.trust().isPresent()) {
                 builder.trustManager(anchors(trust));
             }
@@ -209,7 +279,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                     });
         }
 
-        private List<java.security.cert.X509Certificate> anchors(byte[] trust) throws IOException {
+        private List<X509Certificate> anchors(byte[] trust) throws IOException {
             try {
                 return ClientTrust.parseAnchors(trust);
             } catch (IOException e) {

@@ -22,11 +22,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts client certificates that chain to a CA in the trust file, permit client authentication, are within their
@@ -34,6 +37,7 @@ import javax.security.auth.x500.X500Principal;
  */
 final class ClientTrust extends RejectAllTrustManager {
     private final X509ExtendedTrustManager chains;
+    private final Set<X509Certificate> anchors;
     private final InstantSource clock;
     private final RevokedCertificates revoked;
     private final byte[] digest;
@@ -50,6 +54,7 @@ final class ClientTrust extends RejectAllTrustManager {
         this.clock = clock;
         this.lenient = lenient;
         this.chains = chains;
+        this.anchors = new HashSet<>(Arrays.asList(chains.getAcceptedIssuers()));
         this.revoked = revoked;
         this.digest = digest;
     }
@@ -127,22 +132,65 @@ final class ClientTrust extends RejectAllTrustManager {
         }
     }
 
-    /** Revalidates the chain of a resumed session. */
+    /** Revalidates the chain of a resumed session. Its signatures are verified only if one of its certificates has expired. */
     boolean stillAccepts(List<X509Certificate> chain) {
         Instant now = clock.instant();
         try {
-            requireInDate(chain.get(0), now);
             revoked.check(chain, now);
-            return true;
         } catch (CertificateException e) {
+            return false;
+        }
+        return !isExpired(chain.get(0), now)
+                && (chain.stream().noneMatch(one -> isExpired(one, now)) || isValid(chain));
+    }
+
+    private static boolean isExpired(X509Certificate certificate, Instant now) {
+        return now.isAfter(certificate.getNotAfter().toInstant());
+    }
+
+    /** Whether a chain that {@code before} has accepted still has its authority, and is on no revocation list. */
+    boolean stillTrusts(List<X509Certificate> chain, @Nullable ClientTrust before) {
+        boolean anchored = before != null && anchors.containsAll(before.anchors) || isValid(chain);
+        return anchored && !revoked.hasAnyOf(chain);
+    }
+
+    private boolean isValid(List<X509Certificate> chain) {
+        try {
+            chains.checkClientTrusted(
+                    chain.toArray(X509Certificate[]::new),
+                    chain.get(0).getPublicKey().getAlgorithm());
+            return true;
+        } catch (CertificateException invalid) {
             return false;
         }
     }
 
-    private static void requireInDate(X509Certificate certificate, Instant now) throws CertificateException {
-        if (now.isAfter(certificate.getNotAfter().toInstant())) {
-            throw new CertificateException("has expired");
-        }
+    /** When a chain that was just accepted expires, in Unix milliseconds. Issuers that have expired already were not needed for it. */
+    long endMillis(List<X509Certificate> chain) {
+        long now = clock.millis();
+        return chain.stream()
+                .mapToLong(one -> one.getNotAfter().toInstant().toEpochMilli())
+                .filter(end -> end > now)
+                .reduce(chain.get(0).getNotAfter().toInstant().toEpochMilli(), Math::min);
+    }
+
+    /** Until when the revocation lists vouch for the chain, in Unix milliseconds. */
+    long listEndMillis(List<X509Certificate> chain) {
+        return revoked.endMillis(chain);
+    }
+
+    /** For {@code weir status}: the authorities whose clients are rejected because of a date. */
+    List<String> problems() {
+        Instant now = clock.instant();
+        List<String> problems = new ArrayList<>();
+        revoked.byIssuer.forEach((issuer, lists) -> {
+            long end = RevokedCertificates.endOf(lists);
+            if (end <= now.toEpochMilli()) {
+                problems.add("the revocation list of " + issuer + " expired at " + Instant.ofEpochMilli(end)
+                        + ", so its clients are rejected");
+            }
+        });
+        return problems.stream().sorted().toList();
     }
 
     @Override
@@ -248,27 +296,42 @@ final class ClientTrust extends RejectAllTrustManager {
          * @throws CertificateException if one is revoked or its status is unknown
          */
         void check(List<X509Certificate> chain, Instant now) throws CertificateException {
+            if (hasAnyOf(chain)) {
+                throw new CertificateException("is revoked");
+            }
+            if (now.toEpochMilli() >= endMillis(chain)) {
+                throw new CertificateException("its issuer has no current certificate revocation list");
+            }
+        }
+
+        boolean hasAnyOf(List<X509Certificate> chain) {
+            return !byIssuer.isEmpty()
+                    && chain.stream().anyMatch(one -> listsFor(one).stream().anyMatch(list -> list.isRevoked(one)));
+        }
+
+        long endMillis(List<X509Certificate> chain) {
             if (byIssuer.isEmpty()) {
-                return;
+                return Long.MAX_VALUE;
             }
-            for (int i = 0; i < chain.size(); i++) {
-                X509Certificate one = chain.get(i);
-                List<X509CRL> lists = byIssuer.getOrDefault(one.getIssuerX500Principal(), List.of());
-                if (lists.isEmpty() && i == 0) {
-                    throw new CertificateException("its issuer has no certificate revocation list");
-                }
-                boolean current = lists.isEmpty();
-                for (X509CRL list : lists) {
-                    if (list.isRevoked(one)) {
-                        throw new CertificateException("is revoked");
-                    }
-                    current |= list.getNextUpdate() == null
-                            || now.isBefore(list.getNextUpdate().toInstant());
-                }
-                if (!current) {
-                    throw new CertificateException("its issuer's certificate revocation list is out of date");
-                }
-            }
+            return chain.stream()
+                    .map(this::listsFor)
+                    .filter(lists -> !lists.isEmpty())
+                    .mapToLong(RevokedCertificates::endOf)
+                    .reduce(endOf(listsFor(chain.get(0))), Math::min);
+        }
+
+        private List<X509CRL> listsFor(X509Certificate certificate) {
+            return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), List.of());
+        }
+
+        /** That of the newest list; 0 if there is none. */
+        static long endOf(List<X509CRL> lists) {
+            return lists.stream()
+                    .map(X509CRL::getNextUpdate)
+                    .mapToLong(next ->
+                            next == null ? Long.MAX_VALUE : next.toInstant().toEpochMilli())
+                    .max()
+                    .orElse(0);
         }
     }
 }

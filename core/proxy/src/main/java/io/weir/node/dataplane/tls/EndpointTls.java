@@ -8,19 +8,33 @@ import io.netty.util.NetUtil;
 import io.weir.node.dataplane.tls.TlsConnection.HandshakeInfo;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import java.util.List;
-import java.util.function.Supplier;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** TLS to one endpoint: its upstream's context and the expected server name. Thread-safe. */
 public final class EndpointTls implements BackendTls {
-    private final Supplier<@Nullable SslContext> upstream;
+    private final Contexts upstream;
     private final String name;
     private final int sessions;
 
+    /** Those of an upstream. */
+    interface Contexts {
+        @Nullable
+        SslContext current();
+
+        /** One that offers only HTTP/1.1. */
+        default @Nullable SslContext forHttp1() {
+            return current();
+        }
+
+        /** Called on a loop after each handshake. */
+        default void onHandshake(SSLSession session) {}
+    }
+
     /** @param sessions the endpoint's key in the session cache */
-    EndpointTls(Supplier<@Nullable SslContext> upstream, String name, int sessions) {
+    EndpointTls(Contexts upstream, String name, int sessions) {
         this.upstream = upstream;
         this.name = name;
         this.sessions = sessions;
@@ -31,7 +45,25 @@ public final class EndpointTls implements BackendTls {
      * connections must not be reused.
      */
     public @Nullable SslContext current() {
-        return upstream.get();
+        return upstream.current();
+    }
+
+    /** As {@link #current}, for a request that an endpoint with {@code protocol: auto} cannot take over HTTP/2. */
+    public @Nullable SslContext forHttp1() {
+        return upstream.forHttp1();
+    }
+
+    private static boolean isAddress(String name) {
+        return NetUtil.isValidIpV4Address(name) || NetUtil.isValidIpV6Address(name);
+    }
+
+    /** Whether DNS allows the name, but the JDK neither sends nor verifies it, as those of Compose that have an underscore. */
+    static boolean isIrregular(String name) {
+        try {
+            return !isAddress(name) && new SNIHostName(name).getAsciiName().isEmpty();
+        } catch (IllegalArgumentException e) {
+            return true;
+        }
     }
 
     /** @param begunMillis the connection's wall-clock start time */
@@ -49,7 +81,12 @@ public final class EndpointTls implements BackendTls {
         // The library finds sessions by name and port; the port is not used for anything else.
         SslHandler handler = context.newHandler(allocator, name, sessions);
         handler.setHandshakeTimeoutMillis(0);
-        if (!NetUtil.isValidIpV4Address(name) && !NetUtil.isValidIpV6Address(name)) {
+        handler.handshakeFuture().addListener(done -> {
+            if (done.isSuccess()) {
+                upstream.onHandshake(handler.engine().getSession());
+            }
+        });
+        if (!isAddress(name) && !isIrregular(name)) {
             // Set SNI explicitly, because the library omits names without a dot.
             SSLParameters parameters = handler.engine().getSSLParameters();
             parameters.setServerNames(List.of(new SNIHostName(name)));

@@ -7,12 +7,14 @@ import io.weir.node.dataplane.decide.CertificateTable;
 import io.weir.node.dataplane.decide.ClientHello;
 import io.weir.node.dataplane.decide.SiteTable;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.interfaces.EdECKey;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +49,9 @@ public final class ListenerTlsContext {
     private final Map<String, ListenerTlsContext> ownTrust = new HashMap<>();
 
     private volatile @Nullable ClientTrust trust;
+    /** Why the files of {@link #trust} cannot be read again; null if they can. */
+    private volatile @Nullable String trustProblem;
+
     private volatile @Nullable QuicTlsContext quic;
     private OpenSslSessionTicketKey[] keys;
 
@@ -80,7 +85,15 @@ public final class ListenerTlsContext {
                                 terms.protocols(),
                                 site.client());
                 ownTrust.put(
-                        site.name(), new ListenerTlsContext(listener.name(), List.of(), null, own, ports, keys, null));
+                        site.name(),
+                        new ListenerTlsContext(
+                                listener.name(),
+                                List.of(),
+                                null,
+                                own,
+                                ports,
+                                keys,
+                                live == null ? null : live.ownTrust.get(site.name())));
             }
         }
     }
@@ -100,7 +113,7 @@ public final class ListenerTlsContext {
         this.sites = sites;
         this.siteTable = siteTable;
         try {
-            trust = readTrust();
+            trust = readTrustOrKeep(live);
             if (live != null && live.makesSameContexts(terms)) {
                 shown.putAll(live.contexts(terms.certificates()));
             }
@@ -144,6 +157,44 @@ public final class ListenerTlsContext {
         return client == null ? null : ClientTrust.read(client, ports.secrets(), ports.clock());
     }
 
+    /** Files that have become unusable do not reject a change that leaves them alone. */
+    private @Nullable ClientTrust readTrustOrKeep(@Nullable ListenerTlsContext live) throws IOException {
+        try {
+            return readTrust();
+        } catch (IOException e) {
+            if (live == null || !live.settings.client().equals(settings.client())) {
+                throw e;
+            }
+            trustProblem = e.getMessage();
+            return live.trust;
+        }
+    }
+
+    /** For {@code weir status}. */
+    List<String> problems() {
+        List<String> own = new ArrayList<>();
+        ClientTrust known = trust;
+        if (known != null) {
+            own.addAll(known.problems());
+        }
+        String unreadable = trustProblem;
+        if (unreadable != null) {
+            own.add("the files for client certificates cannot be used, and their previous contents stay in use: "
+                    + unreadable);
+        }
+        return Stream.concat(
+                        own.stream().map(problem -> "listener " + listener + ": " + problem),
+                        ownTrust.values().stream().flatMap(site -> site.problems().stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** Whether a handshake with the version and the server name of this one would succeed. */
+    boolean admits(ClientTls handshake) {
+        return TlsEngine.TlsProfiles.protocols(settings.profile()).contains(handshake.protocol())
+                && choose(new ClientHello(handshake.serverName(), Set.of(), Set.of())) != null;
+    }
+
     String listener() {
         return listener;
     }
@@ -167,12 +218,12 @@ public final class ListenerTlsContext {
     @Nullable
     ServerCertificate choose(ClientHello hello) {
         if (siteTable == null) {
-            return table.choose(hello);
+            return table.choose(hello, ports.clock().millis());
         }
         String site = siteTable.find(hello.serverName());
         return site.equals(SiteTable.PASSTHROUGH)
                 ? null
-                : bySite.getOrDefault(site, table).choose(hello);
+                : bySite.getOrDefault(site, table).choose(hello, ports.clock().millis());
     }
 
     /** Whether TLS for this server name is left to an upstream. */
@@ -191,10 +242,13 @@ public final class ListenerTlsContext {
         return material == null ? null : ports.challenges().of(material);
     }
 
-    /** Rebuilds contexts whose inputs changed. Unusable inputs change nothing. */
-    synchronized void refresh() {
-        ownTrust.values().forEach(ListenerTlsContext::refresh);
+    /** Rebuilds contexts whose inputs changed, and returns whether a trust is among those. Unusable inputs change nothing. */
+    synchronized boolean refresh() {
         boolean changed = refreshTrust();
+        boolean newTrust = changed;
+        for (ListenerTlsContext site : ownTrust.values()) {
+            newTrust |= site.refresh();
+        }
         for (String name : settings.certificates()) {
             try {
                 changed |= update(name);
@@ -206,6 +260,7 @@ public final class ListenerTlsContext {
             table = newTable();
             bySite = newSiteTables();
         }
+        return newTrust;
     }
 
     private synchronized boolean refreshTrust() {
@@ -215,6 +270,7 @@ public final class ListenerTlsContext {
         }
         try {
             ClientTrust now = readTrust();
+            trustProblem = null;
             if (now == null || now.sameAs(before)) {
                 return false;
             }
@@ -225,10 +281,13 @@ public final class ListenerTlsContext {
             LOG.info("listener {}: the CA files for client certificates were reloaded", listener);
             return true;
         } catch (IOException e) {
-            LOG.warn(
-                    "listener {}: the CA files for client certificates cannot be reloaded, the previous ones stay in use: {}",
-                    listener,
-                    e.getMessage());
+            if (!Objects.equals(trustProblem, e.getMessage())) {
+                LOG.warn(
+                        "listener {}: the CA files for client certificates cannot be reloaded, the previous ones stay in use: {}",
+                        listener,
+                        e.getMessage());
+            }
+            trustProblem = e.getMessage();
             return false;
         }
     }

@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListenerTlsManager {
     private final TlsResources ports;
-    private final List<ListenerTlsContext> live = new ArrayList<>();
+    private volatile List<ListenerTlsContext> live = List.of();
+    private final Runnable onNewTrust;
     private OpenSslSessionTicketKey[] keys = {};
 
-    public ListenerTlsManager(TlsResources ports) {
+    /** @param onNewTrust called when trust files or revocation lists were reloaded; must not block */
+    public ListenerTlsManager(TlsResources ports, Runnable onNewTrust) {
+        this.onNewTrust = onNewTrust;
         this.ports = ports;
         ports.tickets().onKeys(this::setTicketKeys);
         ports.certificates().onChange(this::changed);
@@ -52,8 +55,7 @@ public final class ListenerTlsManager {
 
     /** Replaces the live set and applies any changes made since staging. */
     public synchronized void activate(Collection<ListenerTlsContext> fronts) {
-        live.clear();
-        live.addAll(fronts);
+        live = List.copyOf(fronts);
         for (ListenerTlsContext front : live) {
             front.refresh();
             front.setTicketKeys(keys);
@@ -62,16 +64,25 @@ public final class ListenerTlsManager {
 
     private synchronized void changed(String certificate) {
         for (ListenerTlsContext front : live) {
-            if (front.uses(certificate)) {
-                front.refresh();
+            if (front.uses(certificate) && front.refresh()) {
+                onNewTrust.run();
             }
         }
     }
 
     /** Reloads changed trust files and CRLs. Returns whether a listener has TLS. */
     public synchronized boolean refresh() {
-        live.forEach(ListenerTlsContext::refresh);
+        for (ListenerTlsContext front : live) {
+            if (front.refresh()) {
+                onNewTrust.run();
+            }
+        }
         return !live.isEmpty();
+    }
+
+    /** For {@code weir status}. Does not block. */
+    public List<String> problems() {
+        return live.stream().flatMap(front -> front.problems().stream()).toList();
     }
 
     private synchronized void setTicketKeys(List<TicketKey> newKeys) {

@@ -12,7 +12,9 @@ import io.weir.node.dataplane.decide.CertificateTable.CoveredNames;
 import io.weir.node.dataplane.decide.ClientHello.KeyType;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.x509.decide.CertificateHosts;
+import io.weir.node.x509.decide.ExpiryLevel;
 import java.lang.ref.Cleaner;
+import org.jspecify.annotations.Nullable;
 
 /** A server certificate and its TLS context. Immutable; native memory is freed on garbage collection. */
 final class ServerCertificate {
@@ -26,6 +28,16 @@ final class ServerCertificate {
         public KeyType key(ServerCertificate certificate) {
             return certificate.key;
         }
+
+        @Override
+        public long fromMillis(ServerCertificate certificate) {
+            return certificate.material.leaf().getNotBefore().toInstant().toEpochMilli();
+        }
+
+        @Override
+        public long untilMillis(ServerCertificate certificate) {
+            return ExpiryLevel.end(certificate.material.chain()).toEpochMilli();
+        }
     };
 
     private static final Cleaner CLEANER = Cleaner.create();
@@ -34,8 +46,10 @@ final class ServerCertificate {
     private final SslContext context;
     private final CoveredNames names;
     private final KeyType key;
+    private final @Nullable ClientTrust trust;
 
-    ServerCertificate(CertificateMaterial material, SslContext context) {
+    ServerCertificate(CertificateMaterial material, SslContext context, @Nullable ClientTrust trust) {
+        this.trust = trust;
         this.material = material;
         this.context = context;
         this.names = new CoveredNames(CertificateHosts.of(material.leaf()));
@@ -45,6 +59,12 @@ final class ServerCertificate {
 
     CertificateMaterial material() {
         return material;
+    }
+
+    /** What its handshakes check client certificates with. */
+    @Nullable
+    ClientTrust trust() {
+        return trust;
     }
 
     CoveredNames names() {

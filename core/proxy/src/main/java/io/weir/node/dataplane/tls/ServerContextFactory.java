@@ -88,7 +88,7 @@ final class ServerContextFactory {
                 own.setTicketKeys(new io.netty.handler.ssl.OpenSslSessionTicketKey[0]);
             }
         }
-        return new ServerCertificate(material, context);
+        return new ServerCertificate(material, context, trust);
     }
 
     private static SslContext buildNative(SslContextBuilder builder, CertificateMaterial material) throws SSLException {

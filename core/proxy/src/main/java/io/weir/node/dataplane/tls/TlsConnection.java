@@ -3,6 +3,7 @@ package io.weir.node.dataplane.tls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
@@ -18,6 +19,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -44,6 +46,25 @@ public final class TlsConnection {
     private boolean challenge;
     private boolean resumedSession;
     private boolean ended;
+
+    /** The listener's context and the trust by which the fields below were set. */
+    private @Nullable ListenerTlsContext judgedContext;
+
+    private @Nullable ClientTrust judgedTrust;
+    private boolean outdated;
+    private boolean revoked;
+    private long certificateEndMillis = Long.MAX_VALUE;
+    private long listEndMillis = Long.MAX_VALUE;
+
+    /** What a handshake with the same client certificate would find now. */
+    public enum Standing {
+        ADMITTED,
+        /** Its issuer has no current revocation list. */
+        LIST_EXPIRED,
+        EXPIRED,
+        /** Also if it is no longer trusted, or if there is none and one is required. */
+        REVOKED
+    }
 
     public TlsConnection(ListenerTlsContext front, TrafficRecorder recorder) {
         this.front = front;
@@ -131,10 +152,70 @@ public final class TlsConnection {
         end(resumed ? TlsHandshakeOutcome.RESUMED : TlsHandshakeOutcome.FULL);
         client = tls;
         resumedSession = resumed;
-        if (front.settings().client().filter(terms -> terms.forward()).isPresent()) {
-            requestLines = ClientCertificateLines.of(tls.clientChain());
+        judgedTrust = shown == null ? trust : shown.trust();
+        if (trust != null && !tls.clientChain().isEmpty()) {
+            certificateEndMillis = trust.endMillis(tls.clientChain());
         }
         return !challenge;
+    }
+
+    /**
+     * Judges the connection by the listener's current settings. Unless those have changed, it only compares references and times.
+     *
+     * @param current null if the listener has no TLS any more
+     */
+    public Standing standing(@Nullable ListenerTlsContext current, InstantSource clock) {
+        follow(current);
+        if (revoked) {
+            return Standing.REVOKED;
+        }
+        if (certificateEndMillis == Long.MAX_VALUE) {
+            return Standing.ADMITTED;
+        }
+        long now = clock.millis();
+        if (now >= certificateEndMillis) {
+            return Standing.EXPIRED;
+        }
+        return now >= listEndMillis ? Standing.LIST_EXPIRED : Standing.ADMITTED;
+    }
+
+    /** Whether the listener would reject the version or the server name of this connection. */
+    public boolean isOutdated(@Nullable ListenerTlsContext current) {
+        follow(current);
+        return outdated;
+    }
+
+    /** In Unix milliseconds; {@code Long.MAX_VALUE} without a client certificate. */
+    public long certificateEndMillis() {
+        return certificateEndMillis;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each revision and each reload makes new objects
+    private void follow(@Nullable ListenerTlsContext current) {
+        ClientTls known = client;
+        if (known == null || current == null || current == judgedContext && front.trust() == judgedTrust) {
+            return;
+        }
+        ListenerTlsContext next = current.forName(serverName);
+        outdated |= next != front && !next.admits(known);
+        judgedContext = current;
+        front = next;
+        ClientTrust trust = next.trust();
+        List<X509Certificate> chain = known.clientChain();
+        if (chain.isEmpty()) {
+            revoked |= ServerContextFactory.clientAuth(next.settings()) == ClientAuth.REQUIRE;
+        } else if (trust == null) { // nothing vouches for the certificate any more, and none is needed
+            chain = List.of();
+            client = new ClientTls(known.protocol(), known.cipher(), serverName, chain);
+            certificateEndMillis = Long.MAX_VALUE;
+        } else {
+            revoked |= !trust.stillTrusts(chain, judgedTrust);
+            listEndMillis = trust.listEndMillis(chain);
+        }
+        judgedTrust = trust;
+        boolean forwards =
+                trust != null && next.settings().client().orElseThrow().forward();
+        requestLines = forwards ? ClientCertificateLines.of(chain) : NOTHING;
     }
 
     /** Null before the handshake is over. */

@@ -22,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +32,7 @@ final class EndpointPool {
     private final LoopContext loop;
     private final HeadScratch scratch;
     private final EndpointConnectionLimit gate;
+    private final boolean onlyHttp1;
     private final IdleConnections idle;
     private final Http2ConnectionSet shared = new Http2ConnectionSet();
     private final AcquireQueue waiting;
@@ -51,7 +51,8 @@ final class EndpointPool {
     /** Rises when the endpoint is reached in another way. */
     private int generation;
 
-    EndpointPool(LoopContext loop, HeadScratch scratch, EndpointConnectionLimit gate) {
+    EndpointPool(LoopContext loop, HeadScratch scratch, EndpointConnectionLimit gate, boolean onlyHttp1) {
+        this.onlyHttp1 = onlyHttp1;
         this.loop = loop;
         this.scratch = scratch;
         this.gate = gate;
@@ -65,7 +66,7 @@ final class EndpointPool {
     @SuppressWarnings("ReferenceEquality") // one object for each upstream of a revision
     void acquire(UpstreamPlan upstream, EndpointPlan target, ConnectionRequester taker, long ticket) {
         if (settings == null || settings.upstream() != upstream || settings.endpoint() != target) {
-            update(EndpointSettings.of(upstream, target));
+            update(EndpointSettings.of(upstream, target, onlyHttp1));
         }
         updateTls();
         Http1UpstreamConnection connection = taker.isRepeatable() ? idle.take() : takeSafe();
@@ -123,6 +124,7 @@ final class EndpointPool {
             return false;
         }
         loop.timer().clear(connection.idle());
+        updateTls();
         return connection.generation == generation && !connection.hasEnded(scratch.oneByte);
     }
 
@@ -176,9 +178,6 @@ final class EndpointPool {
         if (before == null || !now.isReachedAs(before)) {
             sharing = now.protocol() != UpstreamProtocol.HTTP_1_1;
             replaceAll();
-            if (sharing && open > 0) { // connections that are still being opened lead to the old address too
-                loop.events().schedule(this::replaceAll, now.connectMillis(), TimeUnit.MILLISECONDS);
-            }
         }
     }
 
@@ -186,7 +185,7 @@ final class EndpointPool {
     @SuppressWarnings("ReferenceEquality") // a new instance means new TLS settings
     private void updateTls() {
         EndpointTls tls = settings().tls();
-        SslContext now = tls == null ? null : tls.current();
+        SslContext now = tls == null ? null : onlyHttp1 ? tls.forHttp1() : tls.current();
         if (now != madeWith) {
             madeWith = now;
             replaceAll();
@@ -272,7 +271,7 @@ final class EndpointPool {
         shared.add(connection);
         requestAgain(waits);
         onCapacity(connection);
-        if (waiting.othersStarve()) {
+        if (waiting.othersStarve() || connection.generation != generation) {
             connection.retire(); // once the streams just assigned have finished
         }
     }

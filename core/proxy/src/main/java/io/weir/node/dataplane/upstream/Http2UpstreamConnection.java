@@ -43,6 +43,9 @@ final class Http2UpstreamConnection {
     private int lastSeen = Integer.MAX_VALUE;
     private boolean settled;
     private boolean tunnels;
+    /** The pool's when this connection was begun. */
+    final int generation;
+
     private boolean late;
     private boolean used;
     private boolean retiring;
@@ -51,7 +54,8 @@ final class Http2UpstreamConnection {
     private boolean closed;
 
     /** @param secure whether it is over TLS */
-    Http2UpstreamConnection(EndpointPool pool, LoopContext loop, HeadScratch scratch, boolean secure) {
+    Http2UpstreamConnection(EndpointPool pool, LoopContext loop, HeadScratch scratch, boolean secure, int generation) {
+        this.generation = generation;
         this.pool = pool;
         this.loop = loop;
         this.age = pool.newAge();

@@ -29,6 +29,9 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
     private final @Nullable SslContext context;
     private final long begunMillis = System.currentTimeMillis();
     private final long deadline;
+    /** The pool's when the connection was begun. */
+    private final int generation;
+
     private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
@@ -50,6 +53,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
         this.loop = loop;
         this.scratch = scratch;
         this.terms = terms;
+        this.generation = pool.generation();
         this.context = context;
         this.deadline = loop.timer().loopTime() + terms.connectMillis() * 1_000_000L;
     }
@@ -119,7 +123,8 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
     /** Switches to HTTP/2. The connection notifies the pool when the endpoint's SETTINGS arrive. */
     private void switchToHttp2(ChannelHandlerContext own) {
         loop.timer().remove(clock);
-        Http2UpstreamConnection connection = new Http2UpstreamConnection(pool, loop, scratch, context != null);
+        Http2UpstreamConnection connection =
+                new Http2UpstreamConnection(pool, loop, scratch, context != null, generation);
         loop.timer().setByLoopTime(connection.clock(), deadline);
         own.channel().config().setWriteBufferWaterMark(Sockets.SHARED_WATER_MARK); // each stream limits its own share
 

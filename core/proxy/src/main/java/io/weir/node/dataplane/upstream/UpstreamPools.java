@@ -11,9 +11,11 @@ import io.weir.node.state.PeerPlan;
 import io.weir.node.state.UpstreamPlan;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One loop's connection pools for all endpoints. Confined to that loop. */
@@ -27,6 +29,8 @@ public final class UpstreamPools {
     private final ConnectionLimits gates;
     private final HeadScratch scratch = new HeadScratch();
     private final IdentityHashMap<EndpointStatus, EndpointPool> pools = new IdentityHashMap<>();
+    /** For the requests that {@link ConnectionRequester#needsHttp1 need HTTP/1.1}. */
+    private final IdentityHashMap<EndpointStatus, EndpointPool> http1Pools = new IdentityHashMap<>(0);
 
     /** Per-endpoint connection counts, shared by all loops. Thread-safe. */
     public static final class ConnectionLimits {
@@ -56,12 +60,12 @@ public final class UpstreamPools {
 
     /** Passes a connection or a failure to {@code taker}, now or later. */
     public void acquire(UpstreamPlan upstream, EndpointPlan endpoint, ConnectionRequester taker, long ticket) {
-        pool(endpoint.status()).acquire(upstream, endpoint, taker, ticket);
+        pool(endpoint.status(), taker.needsHttp1()).acquire(upstream, endpoint, taker, ticket);
     }
 
     /** Cancels the request of {@code taker}. Returns whether it was queued behind the connection limit. */
     public boolean cancel(EndpointPlan endpoint, ConnectionRequester taker, long ticket) {
-        return pool(endpoint.status()).cancel(taker, ticket);
+        return pool(endpoint.status(), taker.needsHttp1()).cancel(taker, ticket);
     }
 
     /** Reserves a slot for an unpooled connection if the limit allows. Release it with {@link #closed}. */
@@ -112,19 +116,25 @@ public final class UpstreamPools {
 
     /** A copy, since a connection that closes may let a request add a pool. */
     private List<EndpointPool> all() {
-        return List.copyOf(pools.values());
+        return Stream.concat(pools.values().stream(), http1Pools.values().stream())
+                .toList();
     }
 
     /** Connections that are open or opening. */
     public int open() {
-        return pools.values().stream().mapToInt(EndpointPool::open).sum();
+        return all().stream().mapToInt(EndpointPool::open).sum();
     }
 
     private EndpointPool pool(EndpointStatus endpoint) {
-        EndpointPool pool = pools.get(endpoint);
+        return pool(endpoint, false);
+    }
+
+    private EndpointPool pool(EndpointStatus endpoint, boolean onlyHttp1) {
+        IdentityHashMap<EndpointStatus, EndpointPool> kind = onlyHttp1 ? http1Pools : pools;
+        EndpointPool pool = kind.get(endpoint);
         if (pool == null) {
-            pool = new EndpointPool(loop, scratch, gates.join(endpoint));
-            pools.put(endpoint, pool);
+            pool = new EndpointPool(loop, scratch, gates.join(endpoint), onlyHttp1);
+            kind.put(endpoint, pool);
         }
         return pool;
     }
@@ -132,18 +142,25 @@ public final class UpstreamPools {
     /** Closes the idle connections to endpoints that are gone, and drops their pools once they are empty. */
     public void retain(InUse inUse) {
         gates.mirrored.keySet().removeIf(upstream -> !inUse.hasUpstream(upstream));
-        for (EndpointStatus endpoint : List.copyOf(pools.keySet())) {
+        retain(inUse, pools);
+        retain(inUse, http1Pools);
+    }
+
+    private void retain(InUse inUse, IdentityHashMap<EndpointStatus, EndpointPool> kind) {
+        for (Map.Entry<EndpointStatus, EndpointPool> entry :
+                kind.entrySet().stream().map(Map.Entry::copyOf).toList()) {
+            EndpointStatus endpoint = entry.getKey();
             if (inUse.has(endpoint)) {
                 continue;
             }
             // The caches of other nodes are in no revision. Their connections end by their idle timeout.
             boolean peer = endpoint.upstream().equals(PeerPlan.NAME);
-            EndpointPool pool = pool(endpoint);
+            EndpointPool pool = entry.getValue();
             if (!peer) {
                 pool.closeIdle();
             }
             if (pool.endIfUnused()) {
-                pools.remove(endpoint);
+                kind.remove(endpoint);
                 gates.leave(endpoint);
             } else if (!peer) {
                 inUse.callAgain();
@@ -164,6 +181,11 @@ public final class UpstreamPools {
             return true;
         }
 
+        /** Whether an endpoint with {@code protocol: auto} must not choose HTTP/2 for it. It must not change while it waits. */
+        default boolean needsHttp1() {
+            return false;
+        }
+
         void onConnection(UpstreamStream stream);
 
         /** Connecting failed and nothing was sent. Not called for abandoned requests. */
@@ -174,27 +196,25 @@ public final class UpstreamPools {
     record EndpointSettings(
             UpstreamPlan upstream,
             EndpointPlan endpoint,
+            UpstreamProtocol protocol,
             int maxConnections,
             int maxWaiting,
             int connectMillis,
             long idleNanos,
             long maxAgeNanos) {
 
-        static EndpointSettings of(UpstreamPlan upstream, EndpointPlan endpoint) {
+        static EndpointSettings of(UpstreamPlan upstream, EndpointPlan endpoint, boolean onlyHttp1) {
             UpstreamLimits limits = upstream.model().limits();
             long connectMillis = upstream.model().timeouts().connect().toMillis();
             return new EndpointSettings(
                     upstream,
                     endpoint,
+                    onlyHttp1 ? UpstreamProtocol.HTTP_1_1 : endpoint.protocol(),
                     limits.connections(),
                     limits.pending(),
                     (int) Math.min(connectMillis, Integer.MAX_VALUE),
                     upstream.model().timeouts().idle().toNanos(),
                     upstream.model().timeouts().maxAge().toNanos());
-        }
-
-        UpstreamProtocol protocol() {
-            return endpoint.protocol();
         }
 
         /** Null for plaintext. */

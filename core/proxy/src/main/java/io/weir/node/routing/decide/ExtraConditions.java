@@ -1,6 +1,7 @@
 package io.weir.node.routing.decide;
 
 import com.google.re2j.Pattern;
+import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Route.Match;
 import io.weir.node.routing.decide.PathGuards.NoCaptures;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
@@ -39,7 +40,9 @@ final class ExtraConditions {
         }
         if (!extras.addresses().isEmpty()) {
             ClientSet clients = new ClientSet(extras.addresses());
-            all.add((path, end, head) -> clients.contains(head));
+            String[] lists =
+                    extras.addresses().stream().filter(AddressPolicy::isList).toArray(String[]::new);
+            all.add((path, end, head) -> isListed(head, lists) || clients.contains(head));
         }
         extras.scheme()
                 .map("https"::equals)
@@ -54,6 +57,15 @@ final class ExtraConditions {
                     table.match(path, head.pathStart(), end, head, NoCaptures.NOTED) == RouteTable.NONE);
         }
         return all.isEmpty() ? null : new ExtraConditions(all);
+    }
+
+    private static boolean isListed(RequestHead head, String[] lists) {
+        for (String list : lists) {
+            if (head.isClientIn(list)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean hasUri(Pattern regex, byte[] path, int end, RequestHead head) {

@@ -16,14 +16,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateTableTest {
-    private record Sample(String name, KeyType key, CoveredNames names) {
+    private record Sample(String name, KeyType key, CoveredNames names, long from, long until) {
+        Sample valid(long newFrom, long newUntil) {
+            return new Sample(name, key, names, newFrom, newUntil);
+        }
+
         static Sample of(String name, KeyType key, String... hosts) {
             Set<String> exact = new TreeSet<>();
             Set<String> wildcards = new TreeSet<>();
             for (String host : hosts) {
                 (host.startsWith("*") ? wildcards : exact).add(host.startsWith("*") ? host.substring(1) : host);
             }
-            return new Sample(name, key, new CoveredNames(new CertificateHosts(exact, wildcards)));
+            return new Sample(name, key, new CoveredNames(new CertificateHosts(exact, wildcards)), 0, 100);
         }
     }
 
@@ -36,6 +40,16 @@ class CertificateTableTest {
         @Override
         public KeyType key(Sample certificate) {
             return certificate.key;
+        }
+
+        @Override
+        public long fromMillis(Sample certificate) {
+            return certificate.from;
+        }
+
+        @Override
+        public long untilMillis(Sample certificate) {
+            return certificate.until;
         }
     };
 
@@ -80,7 +94,7 @@ class CertificateTableTest {
             """)
     void theCertificateForTheNameAndTheKeyIsChosen(String name, String keys, String expected, String why) {
         CertificateTable<Sample> table = new CertificateTable<>(SAMPLES, sample("rsa"), false, DESCRIPTION);
-        assertThat(table.choose(hello(name, keys))).as(why).isEqualTo(sample(expected));
+        assertThat(table.choose(hello(name, keys), 1)).as(why).isEqualTo(sample(expected));
     }
 
     @ParameterizedTest(name = "{0}: {2}")
@@ -99,7 +113,7 @@ class CertificateTableTest {
     void strictlyOnlyNamesThatAreCovered(String name, @Nullable String expected, String why) {
         CertificateTable<Sample> table = new CertificateTable<>(SAMPLES, sample("rsa"), true, DESCRIPTION);
         Sample wanted = expected == null ? null : sample(expected);
-        assertThat(table.choose(hello(name, "RSA"))).as(why).isEqualTo(wanted);
+        assertThat(table.choose(hello(name, "RSA"), 1)).as(why).isEqualTo(wanted);
     }
 
     @ParameterizedTest
@@ -107,6 +121,21 @@ class CertificateTableTest {
     void withoutADefaultOthersAreRefused(String name, String expected) {
         CertificateTable<Sample> table =
                 new CertificateTable<>(Arrays.asList(SAMPLES.get(1)), null, false, DESCRIPTION);
-        assertThat(table.choose(hello(name, "ECDSA_P256"))).isEqualTo(sample(expected));
+        assertThat(table.choose(hello(name, "ECDSA_P256"), 1)).isEqualTo(sample(expected));
+    }
+
+    @ParameterizedTest(name = "at {0}: {1}")
+    @CsvSource({"5, old", "10, old", "11, rsa", "21, wide", "31, next", "41, old"})
+    void oneOutsideItsDatesIsChosenOnlyIfNoOtherFits(long now, String expected) {
+        List<Sample> all = List.of(
+                Sample.of("old", KeyType.ECDSA_P256, "a.example").valid(0, 10),
+                Sample.of("next", KeyType.ECDSA_P256, "a.example").valid(31, 40),
+                Sample.of("rsa", KeyType.RSA, "a.example").valid(0, 20),
+                Sample.of("wide", KeyType.RSA, "*.example").valid(0, 35),
+                Sample.of("default", KeyType.RSA, "b.test"));
+        assertThat(new CertificateTable<>(all, all.get(4), false, DESCRIPTION)
+                        .choose(hello("a.example", "ECDSA_P256 RSA"), now))
+                .extracting(Sample::name)
+                .isEqualTo(expected);
     }
 }

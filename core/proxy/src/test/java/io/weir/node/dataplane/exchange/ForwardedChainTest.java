@@ -2,8 +2,8 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
-import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
+import io.weir.node.state.AddressLists;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;
 import java.net.InetAddress;
@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whose word counts, and who a client is behind those. */
 final class ForwardedChainTest {
-    private static final TrustedProxies TRUST =
-            new TrustedProxies(List.of("10.0.0.0/8", "192.168.1.16/28", "fd00::/8", "::1"));
+    private static final AddressLists.Networks TRUST =
+            AddressLists.NONE.of(List.of("10.0.0.0/8", "192.168.1.16/28", "fd00::/8", "::1"));
 
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource(
@@ -37,7 +37,7 @@ final class ForwardedChainTest {
             ::2,            false
             """)
     void networksEndWhereTheirBitsEnd(String address, boolean trusted) throws UnknownHostException {
-        assertThat(TRUST.trusts(InetAddress.getByName(address).getAddress())).isEqualTo(trusted);
+        assertThat(TRUST.contains(InetAddress.getByName(address).getAddress())).isEqualTo(trusted);
     }
 
     @ParameterizedTest
@@ -45,8 +45,9 @@ final class ForwardedChainTest {
     })
     void theWidestAndTheNarrowestNetworksCount(String network, String address, boolean trusted)
             throws UnknownHostException {
-        assertThat(new TrustedProxies(List.of(network))
-                        .trusts(InetAddress.getByName(address).getAddress()))
+        assertThat(AddressLists.NONE
+                        .of(List.of(network))
+                        .contains(InetAddress.getByName(address).getAddress()))
                 .isEqualTo(trusted);
     }
 
@@ -62,12 +63,18 @@ final class ForwardedChainTest {
             '1.2.3.4 , 10.0.0.1:80',       1.2.3.4,     with a port
             '[fe80::1]:80, [fd00::1]',     fe80::1,     IPv6 in brackets
             'fe80::1, fd00::1',            fe80::1,     IPv6 without
-            'unknown, 10.0.0.1',           10.0.0.1,    a client that is not told
-            'evil.example.com',            '',          names are not looked up
-            '1.2.3.999',                   '',          nor is what looks like an address
-            '010.0.0.1',                   '',          which some read as octal
-            '1.2.3',                       '',          which some fill up
-            '::::',                        '',          no address
+            'unknown, 10.0.0.1',           0.0.0.0,     a client that is not told
+            'evil.example.com',            0.0.0.0,     names are not looked up
+            '1.2.3.999',                   0.0.0.0,     nor is what looks like an address
+            '010.0.0.1',                   0.0.0.0,     which some read as octal
+            '1.2.3',                       0.0.0.0,     which some fill up
+            '::::',                        0.0.0.0,     no address
+            'unix:',                       0.0.0.0,     nginx on a Unix socket
+            '2001:db8:1:2:3:4:5:6:50211',  2001:db8:1:2:3:4:5:6, IPv6 with a port and without brackets
+            '2001:db8::5:50211',           2001:db8::5, the same where the port is no group
+            '2001:db8::5:9985',            2001:db8::5:9985, an address as long as it can be one
+            'fe80::1%eth0',                fe80::1,     with a zone
+            '::ffff:10.0.0.3, 10.0.0.1',   10.0.0.3,    as a dual-stack socket writes it
             ', 10.0.0.1',                  10.0.0.1,    an empty element
             '',                            '',          nobody
             """)
@@ -82,6 +89,42 @@ final class ForwardedChainTest {
         } else {
             assertThat(found).as(reason).isEqualTo(InetAddress.getByName(client).getAddress());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2001:db8:bad:1:2:3:4:5:50211, 2001:db8:bad:1:2:3:4:5",
+        "2001:db8:bad::5:9985, 2001:db8:bad::5",
+        "2001:db8:bad:::443, 2001:db8:bad::",
+        "198.51.100.10:46532, 198.51.100.10",
+        "198.51.100.10, 198.51.100.10"
+    })
+    void theHeaderOfCloudFrontEndsWithAPort(String value, String client) throws UnknownHostException {
+        ParsedRequest request =
+                request("GET / HTTP/1.1\r\nHost: a\r\nCloudFront-Viewer-Address: " + value + "\r\n\r\n");
+        assertThat(ForwardedChain.client(request, TRUST, HeaderName.of("CloudFront-Viewer-Address")))
+                .isEqualTo(InetAddress.getByName(client).getAddress());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https, true",
+        "HTTPS, true",
+        "wss, true",
+        "'https, https', true",
+        "'https,wss', true",
+        "http, false",
+        "ws, false",
+        "'https, http', false",
+        "'http, https', false",
+        "'', false"
+    })
+    void aProxyReportsASecureScheme(String value, boolean secure) {
+        ParsedRequest request = request("GET / HTTP/1.1\r\nHost: a\r\nX-Forwarded-Proto: " + value + "\r\n\r\n");
+        request.over(false, true);
+        assertThat(request.isSecure()).isEqualTo(secure);
+        request.over(false, false);
+        assertThat(request.isSecure()).as("from a peer that is not trusted").isFalse();
     }
 
     private static ParsedRequest request(String text) {

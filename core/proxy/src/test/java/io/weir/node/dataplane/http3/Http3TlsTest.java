@@ -14,6 +14,7 @@ import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -83,6 +84,43 @@ class Http3TlsTest {
             assertThatThrownBy(() -> presented(h3, "unknown.example"))
                     .isInstanceOf(java.util.concurrent.CompletionException.class);
             assertThat(h3.gateway.handshakes()).contains(TlsHandshakeOutcome.UNKNOWN_NAME);
+        }
+    }
+
+    @Test
+    void aRevokedCertificateLosesItsConnection(@TempDir Path folder) throws IOException {
+        try (Http3Gateway h3 = new Http3Gateway()) {
+            h3.gateway.change(h3.document()
+                    .tls(clientAuth(folder, "mode: required"), "example-com")
+                    .toString());
+            try (Http3Client client =
+                    new Http3Client(h3.address(), Http3Client.trusting(Http3Gateway.CA, GOOD), "example.com")) {
+                assertThat(client.get("/").status()).isEqualTo(200);
+                Http3Client.Request upload = client.request("POST", "/").data("begun");
+                Await.until(() -> "it is forwarded", () -> h3.gateway.inFlight() == 1);
+
+                Files.writeString(folder.resolve("crl.pem"), CLIENTS.crl(GOOD.leaf()));
+                h3.gateway.plane().refreshTls();
+
+                assertThat(upload.response().status()).isEqualTo(401);
+                upload.end();
+                Await.until(() -> "it is closed", () -> !client.isOpen());
+            }
+        }
+    }
+
+    @Test
+    void clientsAreAskedToMoveWhenTheStopIsAnnounced() {
+        try (Http3Gateway h3 = new Http3Gateway();
+                Http3Client kept = h3.client()) {
+            assertThat(kept.get("/").status()).isEqualTo(200);
+            h3.gateway.plane().announceStop();
+            Await.until(() -> "GOAWAY", () -> !kept.goAways().isEmpty());
+            try (Http3Client late = h3.client()) {
+                assertThat(late.get("/").status()).isEqualTo(200);
+                Await.until(() -> "GOAWAY after the first request", () -> !late.goAways()
+                        .isEmpty());
+            }
         }
     }
 

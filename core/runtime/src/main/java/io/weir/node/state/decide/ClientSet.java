@@ -25,6 +25,10 @@ public final class ClientSet {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    public AddressSet networks() {
+        return networks;
+    }
+
     /** Looks up the client's location only if the result depends on it. */
     public boolean contains(RequestHead head) {
         return networks.contains(head.clientAddress())

@@ -138,6 +138,11 @@ public final class Preflight implements RequestHead {
     }
 
     @Override
+    public boolean isClientIn(String list) {
+        return head.isClientIn(list);
+    }
+
+    @Override
     public String listener() {
         return head.listener();
     }

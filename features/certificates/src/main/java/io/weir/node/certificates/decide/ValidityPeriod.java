@@ -12,6 +12,15 @@ public record ValidityPeriod(Instant from, Instant until) {
         return new ValidityPeriod(chain.get(0).getNotBefore().toInstant(), ExpiryLevel.end(chain));
     }
 
+    /** When the last certificate of the chain becomes valid; {@link Instant#MAX} if all have. */
+    public static Instant nextStart(List<X509Certificate> chain, Instant now) {
+        return chain.stream()
+                .map(one -> one.getNotBefore().toInstant())
+                .filter(now::isBefore)
+                .max(Instant::compareTo)
+                .orElse(Instant.MAX);
+    }
+
     /** Not negative. */
     Duration lifetime() {
         Duration lifetime = Duration.between(from, until);

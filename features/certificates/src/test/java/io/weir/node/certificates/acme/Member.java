@@ -14,6 +14,7 @@ import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Vault;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.LocalSecrets;
+import io.weir.node.state.Occasion;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.Pebble;
@@ -75,7 +76,7 @@ record Member(
     /** Loads the document's certificates, as a node does that stages it; what is due is ordered from {@link #begin} on. */
     void load(String document) {
         certificates
-                .stage(ConfigReader.read(document, "test.yaml").orThrow(), true)
+                .stage(ConfigReader.read(document, "test.yaml").orThrow(), Occasion.DECIDED)
                 .activate();
     }
 

@@ -1,4 +1,4 @@
-package io.weir.node.protection;
+package io.weir.node.networks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +13,8 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.http.value.IpAddress;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -212,6 +215,32 @@ final class AddressListTest {
             sources.deleteUnusedCopies();
             assertThat(sources.poll(Instant.now())).isFalse();
             assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void proxiesAndRoutesFollowTheirListsOnAnOpenConnection() throws IOException {
+        DataSources sources = new DataSources(folder.resolve("copies"));
+        Path proxies = Files.writeString(folder.resolve("proxies"), "10.0.0.0/8\n");
+        Path staff = Files.writeString(folder.resolve("staff"), "192.0.2.0/24\n");
+        String document = Documents.to(server)
+                .listener("trusted: [\"file:" + proxies + "\"]")
+                .more("  - { name: staff, match: { path: /r, address: \"file:" + staff
+                        + "\" }, respond: { body: staff } }\n"
+                        + "  - { name: others, match: { path: /r }, respond: { body: others } }")
+                .toString();
+        try (TestGateway gateway = TestGateway.start(ports -> ports.with(DataSources.class, sources), document);
+                WireClient client = gateway.client()) {
+            sources.activate(gateway.snapshots().current());
+            Consumer<String> awaitRoute = name -> Await.until(() -> name, () -> {
+                sources.poll(Instant.now());
+                return client.get("/r", "X-Forwarded-For: 192.0.2.1\r\n").body().equals(name);
+            });
+            awaitRoute.accept("others");
+            Files.writeString(proxies, "10.0.0.0/8\n127.0.0.1\n");
+            awaitRoute.accept("staff");
+            Files.writeString(staff, "198.51.100.0/24\n");
+            awaitRoute.accept("others");
         }
     }
 

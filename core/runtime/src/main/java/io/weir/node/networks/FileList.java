@@ -1,4 +1,4 @@
-package io.weir.node.protection;
+package io.weir.node.networks;
 
 import io.weir.node.state.FileSource;
 import io.weir.node.state.decide.AddressSet;

@@ -1,4 +1,4 @@
-package io.weir.node.protection;
+package io.weir.node.networks;
 
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.size.HeapGuard;

@@ -1,4 +1,4 @@
-package io.weir.node.protection;
+package io.weir.node.networks;
 
 import io.weir.config.parse.ServerUrls;
 import io.weir.node.state.DataSources;
