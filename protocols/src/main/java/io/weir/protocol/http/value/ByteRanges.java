@@ -64,7 +64,8 @@ public record ByteRanges(Kind kind, List<Part> parts) {
 
     /** @param length of the complete body */
     public static ByteRanges parse(String text, long length) {
-        if (!isKnown(text)) {
+        // Downloaders ask for "bytes=0-" of any file, and an empty one has no part that a 206 could name.
+        if (!isKnown(text) || length == 0) {
             return WHOLE;
         }
         List<Part> parts = new ArrayList<>();

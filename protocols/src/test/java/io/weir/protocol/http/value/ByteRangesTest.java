@@ -31,8 +31,8 @@ final class ByteRangesTest {
             BYTES=1-2             | 10   | 1-3           | the unit in any case
             bytes=-0              | 10   | UNSATISFIABLE | none of the last
             bytes=10-             | 10   | UNSATISFIABLE | behind the end
-            bytes=0-              | 0    | UNSATISFIABLE | nothing has no parts
-            bytes=-1              | 0    | UNSATISFIABLE | nothing has no parts
+            bytes=0-              | 0    | WHOLE         | nothing has no parts
+            bytes=-1              | 0    | WHOLE         | nothing has no parts
             bytes=5-4             | 10   | WHOLE         | malformed
             bytes=-               | 10   | WHOLE         | malformed
             bytes=a-b             | 10   | WHOLE         | malformed
