@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.support.Failures;
 import io.weir.node.support.NodeClock;
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
@@ -25,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
@@ -68,7 +70,7 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
 
     private CompletionStage<Reply> send(HttpClient client, Call call, Optional<Path> file) {
         try {
-            return bounded(call, client.sendAsync(request(call, file), info -> new BoundedBody(call.maxBytes(), null)));
+            return exchange(client, call, request(call, file), null);
         } catch (FileNotFoundException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -78,20 +80,27 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     @Override
     public CompletionStage<Reply> download(Call call, OutputStream body) {
         try {
-            return bounded(
-                    call,
-                    client(new Trust(call.trust(), call.verifies()))
-                            .sendAsync(
-                                    request(call, Optional.empty()), info -> new BoundedBody(call.maxBytes(), body)));
+            return exchange(
+                    client(new Trust(call.trust(), call.verifies())), call, request(call, Optional.empty()), body);
         } catch (FileNotFoundException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     /** The client's timeout covers only the response head. This one covers the body and releases the connection. */
-    private CompletionStage<Reply> bounded(Call call, CompletableFuture<HttpResponse<byte[]>> exchange) {
-        CompletableFuture<Reply> reply = exchange.thenApply(
-                response -> new Reply(response.statusCode(), fields(response.headers()), response.body()));
+    private CompletionStage<Reply> exchange(
+            HttpClient client, Call call, HttpRequest request, @Nullable OutputStream sink) {
+        CompletableFuture<byte[]> body = new CompletableFuture<>();
+        CompletableFuture<HttpResponse<byte[]>> exchange =
+                client.sendAsync(request, head -> new BoundedBody(head, call.maxBytes(), sink, body));
+        // When the body is cancelled, the client may report that in place of the reason.
+        CompletableFuture<Reply> reply = exchange.handle((response, failure) -> {
+            if (failure == null) {
+                return new Reply(response.statusCode(), fields(response.headers()), response.body());
+            }
+            Throwable reason = body.handle((bytes, own) -> own).getNow(null);
+            throw new CompletionException(reason instanceof ResponseTooLarge ? reason : Failures.unwrap(failure));
+        });
         clockOf(call).orTimeout(reply, call.timeout()).whenComplete((done, failure) -> {
             if (failure instanceof TimeoutException) {
                 exchange.cancel(true);
@@ -161,14 +170,21 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     private static final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
         private final int maxBytes;
         private final ByteArrayOutputStream collected = new ByteArrayOutputStream();
-        private final CompletableFuture<byte[]> body = new CompletableFuture<>();
+        private final CompletableFuture<byte[]> body;
+        private final HttpResponse.ResponseInfo head;
         private Flow.@Nullable Subscription subscription;
 
         private final OutputStream sink;
         private long size;
 
         /** @param elsewhere gets the bytes in place of the result */
-        BoundedBody(int maxBytes, @Nullable OutputStream elsewhere) {
+        BoundedBody(
+                HttpResponse.ResponseInfo head,
+                int maxBytes,
+                @Nullable OutputStream elsewhere,
+                CompletableFuture<byte[]> body) {
+            this.head = head;
+            this.body = body;
             sink = elsewhere == null ? collected : elsewhere;
             this.maxBytes = maxBytes;
         }
@@ -189,7 +205,8 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
             for (ByteBuffer part : parts) {
                 size += part.remaining();
                 if (size > maxBytes) {
-                    fail(new IOException("the response has more than " + maxBytes + " bytes"));
+                    fail(new ResponseTooLarge(
+                            new Reply(head.statusCode(), fields(head.headers()), new byte[0]), maxBytes));
                     return;
                 }
                 byte[] bytes = new byte[part.remaining()];
@@ -204,11 +221,11 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
         }
 
         private void fail(IOException cause) {
+            body.completeExceptionally(cause);
             Flow.Subscription source = subscription;
             if (source != null) {
                 source.cancel();
             }
-            body.completeExceptionally(cause);
         }
 
         @Override

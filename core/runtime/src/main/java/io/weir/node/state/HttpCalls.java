@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.security.cert.X509Certificate;
@@ -10,8 +11,24 @@ import java.util.concurrent.CompletionStage;
 
 /** An HTTP client for identity providers and authorization services. Not used on the hot path. Thread-safe. */
 public interface HttpCalls {
-    /** Never blocks. Completes on any thread, exceptionally on timeout or an oversized response. */
+    /** Never blocks. Completes on any thread, exceptionally on timeout or with {@link ResponseTooLarge}. */
     CompletionStage<Reply> send(Call call);
+
+    /** The body of the response exceeds the call's limit. */
+    final class ResponseTooLarge extends IOException {
+        private static final long serialVersionUID = 1L;
+        private final transient Reply head;
+
+        public ResponseTooLarge(Reply head, int maxBytes) {
+            super("the response has more than " + maxBytes + " bytes");
+            this.head = head;
+        }
+
+        /** The status and the headers, with an empty body. */
+        public Reply head() {
+            return head;
+        }
+    }
 
     /** The same for responses that are too large for the heap. */
     interface Downloads {

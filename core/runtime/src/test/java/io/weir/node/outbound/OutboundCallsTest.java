@@ -70,8 +70,11 @@ class OutboundCallsTest {
             assertThatThrownBy(() -> calls.send(get(server, LONG, 100))
                             .toCompletableFuture()
                             .join())
-                    .hasRootCauseInstanceOf(IOException.class)
-                    .hasMessageContaining("more than 100 bytes");
+                    .hasMessageContaining("more than 100 bytes")
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            HttpCalls.ResponseTooLarge.class,
+                            large -> assertThat(large.head().status()).isEqualTo(200));
             assertThat(calls.send(get(server, LONG, 101))
                             .toCompletableFuture()
                             .join()

@@ -41,9 +41,6 @@ final class ForwardAuthenticator implements Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardAuthenticator.class);
     private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     private static final int MAX_BYTES = 64 * 1024;
-
-    /** How {@link HttpCalls} reports a body above the limit. */
-    private static final String TOO_LARGE = "more than " + MAX_BYTES + " bytes";
     /** Limit on concurrent calls. */
     private static final int MAX_CONCURRENT_CALLS = 5_000;
     /** Response headers relayed to the client. */
@@ -82,7 +79,7 @@ final class ForwardAuthenticator implements Authenticator {
         CoreContext.of(exchange).extendWait(policy.timeout().toNanos());
         ask(exchange).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
             activeCalls.decrementAndGet();
-            later.onResult(reply == null ? failed(failure) : decided(exchange, reply));
+            later.onResult(reply == null ? failed(exchange, failure) : decided(exchange, reply));
         }));
         return Result.PENDING;
     }
@@ -124,23 +121,15 @@ final class ForwardAuthenticator implements Authenticator {
         return "";
     }
 
-    /** A response that is too large may be a denial, so {@code when-down} does not apply to it. */
-    private Result failed(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (String.valueOf(cause.getMessage()).contains(TOO_LARGE)) {
-                logUndecided("its response has a body of more than 64 KiB");
-                return Result.UNAVAILABLE;
-            }
+    /** A response whose body is too large is still a decision. */
+    private Result failed(FilterContext exchange, Throwable failure) {
+        if (Failures.unwrap(failure) instanceof HttpCalls.ResponseTooLarge large) {
+            return decided(exchange, large.head());
         }
         return undecided(Failures.ofCall(failure, cause -> Optional.empty()));
     }
 
     private Result undecided(String reason) {
-        logUndecided(reason);
-        return policy.admitsWhenDown() ? Result.NOBODY : Result.UNAVAILABLE;
-    }
-
-    private void logUndecided(String reason) {
         if (failureLog.tryAcquire()) {
             // The path and the query may have secrets.
             LOG.warn(
@@ -148,6 +137,7 @@ final class ForwardAuthenticator implements Authenticator {
                     policy.url().getAuthority(),
                     reason);
         }
+        return policy.admitsWhenDown() ? Result.NOBODY : Result.UNAVAILABLE;
     }
 
     private Result decided(FilterContext exchange, HttpCalls.Reply reply) {

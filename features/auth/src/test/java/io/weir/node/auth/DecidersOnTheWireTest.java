@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -374,13 +375,20 @@ class DecidersOnTheWireTest {
     }
 
     @Test
-    void aDenialWithALargeBodyIsNotTakenForAnOutage() {
-        try (TestBackend decider = TestBackend.answering(
-                        request -> "HTTP/1.1 401 No\r\nContent-Length: 70000\r\n\r\n" + "x".repeat(70_000));
-                TestGateway gateway = gateway(decider(decider, ", when-down: allow"));
+    void aResponseWithALargeBodyCountsByItsStatus() {
+        AtomicInteger status = new AtomicInteger(401);
+        try (TestBackend decider = TestBackend.answering(request -> "HTTP/1.1 " + status
+                        + " X\r\nWWW-Authenticate: Basic\r\nX-User: ann\r\nContent-Length: 70000\r\n\r\n"
+                        + "x".repeat(70_000));
+                TestGateway gateway = gateway(decider(decider, ", when-down: allow, consumer-header: X-User"));
                 WireClient client = gateway.client()) {
-            assertThat(client.get("/").status()).isEqualTo(503);
+            WireMessage denial = client.get("/");
+            assertThat(denial.status()).isEqualTo(401);
+            assertThat(denial.field("WWW-Authenticate")).contains("Basic");
             assertThat(backend.requests()).isEmpty();
+            status.set(200);
+            assertThat(client.get("/").status()).isEqualTo(200);
+            assertThat(backend.request().field("X-Consumer-Name")).contains("ann");
         }
     }
 }
