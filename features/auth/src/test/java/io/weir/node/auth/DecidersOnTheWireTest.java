@@ -391,4 +391,19 @@ class DecidersOnTheWireTest {
             assertThat(backend.request().field("X-Consumer-Name")).contains("ann");
         }
     }
+
+    @Test
+    void aRefreshTokenIsNoAccessToken() {
+        try (TestGateway gateway = gateway(introspection(""));
+                WireClient client = gateway.client()) {
+            Map.of("token_type", "refresh_token", "token_use", "refresh_token", "typ", "Refresh")
+                    .forEach((name, kind) -> assertThat(ask(client, issuer.opaque(active(name, kind)))
+                                    .status())
+                            .as(name)
+                            .isEqualTo(401));
+            assertThat(ask(client, issuer.opaque(active("token_type", "Bearer")))
+                            .status())
+                    .isEqualTo(200);
+        }
+    }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,11 @@ final class Introspector implements TokenValidator {
 
     /** Some servers write these as null if the token has none. */
     private static final List<String> OPTIONAL = List.of("exp", "nbf", "iat", "iss");
+
+    /** Where servers name the kind of a token. */
+    private static final List<String> KINDS = List.of("token_type", "token_use", "typ");
+
+    private static final Pattern REFRESH = Pattern.compile("refresh([_ ]?token)?|offline", Pattern.CASE_INSENSITIVE);
 
     private static final class Refusal extends TokenCache.Entry {
         private final TokenVerdict.Valid times;
@@ -168,6 +174,9 @@ final class Introspector implements TokenValidator {
         if (!isActive || isOfOtherIssuer(claims)) {
             return reject(hash, isActive ? DenialReason.TOKEN_ISSUER : DenialReason.TOKEN_INACTIVE, now, cacheSeconds);
         }
+        if (isRefreshToken(claims)) {
+            return reject(hash, DenialReason.TOKEN_TYPE, now, cacheSeconds);
+        }
         TokenVerdict verdict = rules.validate("", ending(claims, now));
         if (verdict instanceof TokenVerdict.Invalid bad) {
             return reject(hash, bad.reason(), now, cacheSeconds);
@@ -209,6 +218,12 @@ final class Introspector implements TokenValidator {
         public long endMillis() {
             return endMillis;
         }
+    }
+
+    /** Issuers report refresh tokens as active too (RFC 7662 §2.1), but those are not meant for backends. */
+    private static boolean isRefreshToken(Map<String, Object> claims) {
+        return KINDS.stream()
+                .anyMatch(name -> REFRESH.matcher(Claims.text(claims, name)).matches());
     }
 
     private boolean isOfOtherIssuer(Map<String, Object> claims) {
