@@ -202,6 +202,7 @@ class ExtAuthzTest {
                 .setOkResponse(OkHttpResponse.newBuilder()
                         .addHeaders(header("X-User", "ann"))
                         .addHeaders(header("X-Roles", "b").setAppend(BoolValue.of(true)))
+                        .addHeaders(header("Cookie", "b=2").setAppend(BoolValue.of(true)))
                         .addHeaders(header("Content-Length", "9"))
                         .addHeadersToRemove("authorization")
                         .addResponseHeadersToAdd(header("X-Checked", "yes"))
@@ -209,13 +210,20 @@ class ExtAuthzTest {
                                 QueryParameter.newBuilder().setKey("user").setValue("a&b"))
                         .addQueryParametersToRemove("token")));
 
-        WireMessage got =
-                send("/p?token=t&user=root&x=1", "", "X-User: root", "X_User: root", "X-Roles: a", "Authorization: t");
+        WireMessage got = send(
+                "/p?token=t&user=root&x=1",
+                "",
+                "X-User: root",
+                "X_User: root",
+                "X-Roles: a",
+                "Cookie: a=1",
+                "Authorization: t");
 
         assertThat(got.field("X-Checked")).contains("yes");
         assertThat(forwarded().toString()).contains("/p?x=1&user=a%26b ").doesNotContain("root");
         assertThat(forwarded().field("X-User")).contains("ann");
         assertThat(forwarded().field("X-Roles")).contains("a, b");
+        assertThat(forwarded().field("Cookie")).contains("a=1; b=2");
         assertThat(forwarded().field("Content-Length")).contains("0");
         assertThat(forwarded().field("Authorization")).isEmpty();
     }

@@ -97,10 +97,12 @@ public final class ExtAuthzFilter implements Filter {
         UpstreamRequest request = exchange.request();
         for (CheckResponse.Header header : decision.headers()) {
             String earlier = header.appends() ? request.header(HeaderName.of(header.name())) : null;
+            String separator = header.name().equalsIgnoreCase("Cookie") ? "; " : ", "; // RFC 6265 §4.2.1
             // Many backends read X_User as X-User.
             request.removeClientHeader(HeaderName.loose(header.name()));
             request.setHeader(
-                    HeaderName.of(header.name()), earlier == null ? header.value() : earlier + ", " + header.value());
+                    HeaderName.of(header.name()),
+                    earlier == null ? header.value() : earlier + separator + header.value());
         }
         decision.removedHeaders().forEach(name -> request.removeHeader(HeaderName.loose(name)));
         decision.responseHeaders().forEach(header -> exchange.response().addHeader(header.name(), header.value()));
