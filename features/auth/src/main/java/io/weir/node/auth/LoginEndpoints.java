@@ -32,7 +32,7 @@ final class LoginEndpoints {
     private static final Problem UNAVAILABLE =
             Problem.of(503, "authentication-unavailable", "Authentication is temporarily unavailable");
     private static final Problem BAD_LOGOUT = Problem.of(400, "bad-request", "The request is malformed")
-            .withDetail("The logout token is invalid for this client, or was already used");
+            .withDetail("The logout token is invalid for this client");
     private static final byte[] LOGOUT_TOKEN = Octets.ascii("logout_token");
     private static final int MAX_FORM_LENGTH = 64 * 1024;
     private static final HeaderName ACCEPT = HeaderName.of("accept");
@@ -47,12 +47,19 @@ final class LoginEndpoints {
     private final LoginFlow logins;
     private final LoginCookies cookies;
     private final ReplayDetector replays;
+    private final Revocations revocations;
     private final byte[] login;
     private final byte[] callback;
     private final byte[] logout;
     private final byte[] backChannelLogout;
 
-    LoginEndpoints(Credential.Oidc policy, LoginFlow logins, LoginCookies cookies, ReplayDetector replays) {
+    LoginEndpoints(
+            Credential.Oidc policy,
+            LoginFlow logins,
+            LoginCookies cookies,
+            ReplayDetector replays,
+            Revocations revocations) {
+        this.revocations = revocations;
         this.replays = replays;
         this.policy = policy;
         this.logins = logins;
@@ -287,7 +294,11 @@ final class LoginEndpoints {
         byte[] token = Arrays.copyOfRange(form, (int) (range >>> 32), (int) range);
         exchange.loop()
                 .execute(() -> logins.endSessions(
-                        token, replays, exchange.loop(), status -> exchange.resume(respondEmpty(exchange, status))));
+                        token,
+                        replays,
+                        revocations,
+                        exchange.loop(),
+                        status -> exchange.resume(respondEmpty(exchange, status))));
         return Outcome.WAIT;
     }
 

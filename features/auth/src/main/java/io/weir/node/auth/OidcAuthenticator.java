@@ -40,7 +40,8 @@ final class OidcAuthenticator implements Authenticator {
         this.parts = parts;
         logins = parts.ports().providers().logins(policy);
         cookies = new LoginCookies(policy.session().cookie());
-        pages = new LoginEndpoints(policy, logins, cookies, parts.ports().replays());
+        pages = new LoginEndpoints(
+                policy, logins, cookies, parts.ports().replays(), parts.ports().revocations());
         revocations = parts.ports().revocations();
         stripping = parts.stripping();
         accessTokenHeader = policy.accessTokenHeader().map(HeaderName::of).orElse(null);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** OpenID Connect Back-Channel Logout 1.0. */
@@ -183,9 +184,24 @@ class BackChannelLogoutTest {
             login(gateway, "ann", "s1");
             String token = issuer.key().sign(claims("ann", ""));
             assertThat(send(gateway, token).statusCode()).isEqualTo(200);
-            HttpResponse<String> again = send(gateway, token);
-            assertThat(again.statusCode()).isEqualTo(400);
-            assertThat(again.body()).contains("urn:weir:problem:bad-request");
+            long version = revocations.version();
+            assertThat(send(gateway, token).statusCode()).isEqualTo(200);
+            assertThat(revocations.version()).isEqualTo(version);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOT_REPLICATED", "NOT_WRITTEN"})
+    void aLogoutThatFailedCanBeRepeated(SwitchedRevocations.Outage outage) {
+        try (TestGateway gateway = gateway()) {
+            TestBrowser browser = login(gateway, "ann", "s1");
+            String token = issuer.key().sign(claims("ann", "s1"));
+            revocations.outage(outage);
+            assertThat(send(gateway, token).statusCode()).isEqualTo(503);
+            assertThat(send(gateway, token).statusCode()).isEqualTo(503);
+            revocations.outage(SwitchedRevocations.Outage.NONE);
+            assertThat(send(gateway, token).statusCode()).isEqualTo(200);
+            assertThat(status(browser, gateway)).isEqualTo(401);
         }
     }
 

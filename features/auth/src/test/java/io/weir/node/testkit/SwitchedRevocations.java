@@ -16,6 +16,20 @@ public final class SwitchedRevocations implements Revocations, SessionRevoker {
     private final AtomicLong version = new AtomicLong();
     private final StalenessGuard freshness = new StalenessGuard();
 
+    private volatile Outage outage = Outage.NONE;
+
+    /** What happens when a session is ended. */
+    public enum Outage {
+        NONE,
+        /** Only this node gets the revocation. */
+        NOT_REPLICATED,
+        NOT_WRITTEN
+    }
+
+    public void outage(Outage next) {
+        outage = next;
+    }
+
     public void revoke(Kind kind, String value) {
         revoked.put(kind + " " + value, System.currentTimeMillis());
         version.incrementAndGet();
@@ -33,8 +47,10 @@ public final class SwitchedRevocations implements Revocations, SessionRevoker {
 
     @Override
     public CompletionStage<Boolean> end(String name, Instant forget, String by) {
-        revoke(Kind.SESSION, name);
-        return CompletableFuture.completedFuture(true);
+        if (outage != Outage.NOT_WRITTEN) {
+            revoke(Kind.SESSION, name);
+        }
+        return CompletableFuture.completedFuture(outage == Outage.NONE);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.weir.node.auth.token;
 import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
 import io.weir.node.auth.ReplayDetector;
+import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.SessionRevoker;
 import io.weir.node.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.auth.token.LoginTicket.LoginStates;
@@ -207,10 +208,12 @@ public final class LoginFlow {
      *
      * @param then runs once on {@code loop}, possibly within this call, with the response status
      */
-    public void endSessions(byte[] logoutToken, ReplayDetector replays, Executor loop, IntConsumer then) {
+    public void endSessions(
+            byte[] logoutToken, ReplayDetector replays, Revocations revocations, Executor loop, IntConsumer then) {
         logouts.take(
                 logoutToken,
                 replays,
+                revocations,
                 loop,
                 result -> then.accept(
                         switch (result) {
