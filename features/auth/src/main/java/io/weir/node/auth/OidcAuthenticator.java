@@ -7,7 +7,6 @@ import io.weir.node.auth.token.LoginFlow;
 import io.weir.node.auth.token.SessionToken;
 import io.weir.node.auth.token.Sessions;
 import io.weir.node.state.CoreContext;
-import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
@@ -46,12 +45,7 @@ final class OidcAuthenticator implements Authenticator {
         stripping = parts.stripping();
         accessTokenHeader = policy.accessTokenHeader().map(HeaderName::of).orElse(null);
         identities = new TokenIdentities(
-                parts.consumers(),
-                revocations,
-                claims -> policy.issuer(),
-                policy.mapping(),
-                "oidc",
-                policy.groups().isEmpty() ? ConsumerPlan.ALL_GROUPS : policy.groups());
+                parts.consumers(), revocations, claims -> policy.issuer(), policy.mapping(), "oidc");
     }
 
     @Override
@@ -143,7 +137,7 @@ final class OidcAuthenticator implements Authenticator {
         if (session.isRevoked(revocations) || identities.isRevoked(session.claims())) {
             return Result.ABSENT;
         }
-        Identity identity = identities.of(session.claims());
+        Identity identity = identities.of(session.claims(), session.knownGroups());
         return identity == null
                 ? Result.STRANGER
                 : new Result.ValidCredential(identity.limitedTo(new CredentialLifetime() {

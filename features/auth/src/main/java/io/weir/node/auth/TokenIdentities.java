@@ -25,7 +25,6 @@ final class TokenIdentities {
     private final Function<Map<String, Object>, String> issuer;
     private final ClaimMapping mapping;
     private final String method;
-    private final List<String> keptGroups;
     private String defaultIssuer = "";
 
     TokenIdentities(
@@ -34,18 +33,6 @@ final class TokenIdentities {
             Function<Map<String, Object>, String> issuer,
             ClaimMapping mapping,
             String method) {
-        this(consumers, revocations, issuer, mapping, method, ConsumerPlan.ALL_GROUPS);
-    }
-
-    /** @param keptGroups patterns of the groups retained in the claims */
-    TokenIdentities(
-            ConsumerIndex consumers,
-            Revocations revocations,
-            Function<Map<String, Object>, String> issuer,
-            ClaimMapping mapping,
-            String method,
-            List<String> keptGroups) {
-        this.keptGroups = keptGroups;
         this.consumers = consumers;
         this.revocations = revocations;
         this.issuer = issuer;
@@ -68,6 +55,12 @@ final class TokenIdentities {
     /** Null if the subject is missing or not admitted, or the token is revoked. */
     @Nullable
     Identity of(Map<String, Object> issued) {
+        return of(issued, ConsumerPlan.ALL_GROUPS);
+    }
+
+    /** @param keptGroups patterns of the groups retained in the claims */
+    @Nullable
+    Identity of(Map<String, Object> issued, List<String> keptGroups) {
         Map<String, Object> claims = Claims.verified(issued, true);
         if (!defaultIssuer.isEmpty() && !claims.containsKey("iss")) {
             claims = new HashMap<>(claims);
@@ -81,7 +74,7 @@ final class TokenIdentities {
         if (isNameOfAnother(claims, subject)) {
             return null;
         }
-        return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared);
+        return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared, keptGroups);
     }
 
     private String subject(Map<String, Object> claims) {
@@ -117,7 +110,8 @@ final class TokenIdentities {
                 : credentialLifetime.and(revocations.lifetime(Revocations.Kind.TOKEN, id));
     }
 
-    private Identity identity(Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared) {
+    private Identity identity(
+            Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared, List<String> keptGroups) {
         Set<String> groups = new LinkedHashSet<>(declared == null ? Set.of() : declared.groups());
         mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(claims, claim)));
         Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));

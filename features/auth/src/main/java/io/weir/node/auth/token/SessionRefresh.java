@@ -247,7 +247,7 @@ final class SessionRefresh {
                         KeySource.reason(failure));
                 return renewed(
                         session,
-                        session.claims(),
+                        null,
                         new SessionToken.Grant(
                                 session.checked(), grant.refreshToken(), grant.accessToken(), grant.accessEnd()));
             }
@@ -265,14 +265,14 @@ final class SessionRefresh {
             Map<String, Object> response,
             SessionToken.Grant grant) {
         if (claims == null) {
-            return renewed(session, session.claims(), grant);
+            return renewed(session, null, grant);
         }
         if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
             return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
         }
         if (!(response.get("id_token") instanceof String) && lacksIdentity(session, claims)) {
             if (policy.session().refresh().isEmpty()) {
-                return renewed(session, session.claims(), grant);
+                return renewed(session, null, grant);
             }
             LOG.warn(
                     "a session at {} ends, because its refresh has no ID token and UserInfo lacks its groups or its consumer",
@@ -305,7 +305,9 @@ final class SessionRefresh {
                         .collect(Collectors.joining(" "));
     }
 
-    private RefreshResult renewed(SessionToken session, Map<String, Object> claims, SessionToken.Grant grant) {
+    /** @param claims null to keep the old ones */
+    private RefreshResult renewed(
+            SessionToken session, @Nullable Map<String, Object> claims, SessionToken.Grant grant) {
         String value = sessions.refreshed(session, claims, grant);
         if (value == null) {
             LOG.warn("a session at {} does not fit into its cookies any more: keep fewer claims", policy.issuer());

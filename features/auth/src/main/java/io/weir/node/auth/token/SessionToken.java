@@ -4,6 +4,7 @@ import io.weir.node.auth.Revocations;
 import io.weir.node.auth.decide.TokenRules.TokenVerdict;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A login session decoded from its cookie. Thread-safe. */
@@ -16,6 +17,13 @@ public final class SessionToken extends VerifiedToken {
     private final Login login;
     private final byte[] accessTokenLine;
     private final List<String> names;
+    private final Selected selected;
+
+    /**
+     * @param recorded how the claims were selected; empty if the cookie does not record it
+     * @param knownGroups patterns of the groups whose membership the claims have
+     */
+    record Selected(Optional<ClaimSelection> recorded, List<String> knownGroups) {}
 
     /**
      * The session's refresh state.
@@ -87,7 +95,8 @@ public final class SessionToken extends VerifiedToken {
             Grant grant,
             Login login,
             byte[] accessTokenLine,
-            List<String> names) {
+            List<String> names,
+            Selected selected) {
         super(hash, claims, new TokenVerdict.Valid(Long.MIN_VALUE, end));
         this.id = id;
         this.started = started;
@@ -97,6 +106,7 @@ public final class SessionToken extends VerifiedToken {
         this.login = login;
         this.accessTokenLine = accessTokenLine;
         this.names = names;
+        this.selected = selected;
         use.until(end);
     }
 
@@ -137,6 +147,15 @@ public final class SessionToken extends VerifiedToken {
     /** The header line that forwards the access token, or nothing; not to be modified. */
     public byte[] accessTokenLine() {
         return accessTokenLine;
+    }
+
+    /** Patterns of the groups whose membership is known. */
+    public List<String> knownGroups() {
+        return selected.knownGroups;
+    }
+
+    Optional<ClaimSelection> selection() {
+        return selected.recorded;
     }
 
     Login login() {

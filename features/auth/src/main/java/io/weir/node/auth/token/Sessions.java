@@ -67,6 +67,9 @@ public final class Sessions {
     private final long refreshSeconds;
     private final Optional<String> accessTokenHeader;
     private final ProviderSessions provider;
+    private final ClaimSelection selection;
+    /** When this node loaded the policy, in Unix seconds. */
+    private final long loaded;
     /** Binds sealed cookies to this policy. */
     private final String name;
 
@@ -87,6 +90,8 @@ public final class Sessions {
                 policy.session().refresh().map(Duration::toSeconds).orElse(Long.MAX_VALUE);
         this.accessTokenHeader = policy.accessTokenHeader();
         this.provider = new ProviderSessions(policy);
+        this.selection = ClaimSelection.of(policy);
+        this.loaded = clock.seconds();
         this.name = policy.issuer() + " " + policy.clientId() + " "
                 + policy.session().cookie();
     }
@@ -128,6 +133,11 @@ public final class Sessions {
         if (lacksAccessToken(grant)) {
             return null;
         }
+        Optional<ClaimSelection> selected = ClaimSelection.read(session.get("selected"));
+        // A later login was completed by another policy with the same cookie. Ending it would make the browser loop.
+        if (selected.isPresent() && !selection.isWithin(selected.get()) && started.longValue() < loaded) {
+            return null;
+        }
         long end = terms.end(started.longValue(), seen.longValue());
         if (grant.checked() > 0 && grant.refreshToken().isEmpty()) {
             end = Math.min(end, refreshDue(grant));
@@ -146,7 +156,9 @@ public final class Sessions {
                 new SessionToken.Login(
                         Claims.text(session, "state"), Claims.text(session, "page"), Claims.text(session, "id-token")),
                 accessTokenLine(grant),
-                provider.names(all));
+                provider.names(all),
+                new SessionToken.Selected(
+                        selected, selected.map(selection::knownGroups).orElse(selection.groups())));
         long now = clock.seconds();
         if (!token.isValidAt(now)) {
             return null;
@@ -228,29 +240,40 @@ public final class Sessions {
         session.usedUntil(terms.end(session.started(), now));
         Map<String, Object> claims = new HashMap<>(session.claims());
         claims.remove(ID);
-        return seal(session.id(), session.started(), claims, session.grant(), session.login());
+        return seal(session.id(), session.started(), claims, session.selection(), session.grant(), session.login());
     }
 
-    /** The cookie value with refreshed claims; null if it is too large. */
+    /**
+     * The cookie value after a refresh; null if it is too large.
+     *
+     * @param claims those that this policy has selected anew; null to keep the old ones
+     */
     @Nullable
-    String refreshed(SessionToken session, Map<String, Object> claims, SessionToken.Grant grant) {
+    String refreshed(SessionToken session, @Nullable Map<String, Object> claims, SessionToken.Grant grant) {
         long now = clock.seconds();
         session.usedUntil(terms.end(session.started(), now));
-        Map<String, Object> kept = new HashMap<>(claims);
+        Map<String, Object> kept = new HashMap<>(claims == null ? session.claims() : claims);
         kept.remove(ID);
-        return seal(session.id(), session.started(), kept, grant, session.login());
+        Optional<ClaimSelection> selected = claims == null ? session.selection() : Optional.of(selection);
+        return seal(session.id(), session.started(), kept, selected, grant, session.login());
     }
 
     /** The cookie value for a new login; null if it is too large. */
     @Nullable
     String begin(Map<String, Object> claims, SessionToken.Grant grant, SessionToken.Login login) {
-        return seal(randomText(16), clock.seconds(), claims, grant, login);
+        return seal(randomText(16), clock.seconds(), claims, Optional.of(selection), grant, login);
     }
 
     private @Nullable String seal(
-            String id, long started, Map<String, Object> claims, SessionToken.Grant grant, SessionToken.Login login) {
+            String id,
+            long started,
+            Map<String, Object> claims,
+            Optional<ClaimSelection> selected,
+            SessionToken.Grant grant,
+            SessionToken.Login login) {
         Map<String, Object> session =
                 new HashMap<>(Map.of("id", id, "started", started, "seen", clock.seconds(), "claims", claims));
+        selected.ifPresent(recorded -> session.put("selected", recorded.toJson()));
         if (grant.checked() > 0) {
             session.put("checked", grant.checked());
             session.put("refresh", grant.refreshToken());
@@ -273,7 +296,9 @@ public final class Sessions {
         if (packed.length() <= MAX_LENGTH) {
             return packed;
         }
-        return login.equals(SessionToken.Login.NONE) ? null : seal(id, started, claims, grant, SessionToken.Login.NONE);
+        return login.equals(SessionToken.Login.NONE)
+                ? null
+                : seal(id, started, claims, selected, grant, SessionToken.Login.NONE);
     }
 
     private String sealed(byte[] content) {

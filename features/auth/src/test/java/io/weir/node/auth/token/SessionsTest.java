@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.config.model.Credential.TokenKeys;
+import io.weir.config.model.Policy;
 import io.weir.config.model.SecretRef;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.testkit.Secret;
 import io.weir.protocol.hash.Sha256;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,8 +23,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionsTest {
     private final AtomicLong seconds = new AtomicLong(1_000_000);
@@ -195,6 +201,82 @@ class SessionsTest {
             if (!noise.toString().equals(good)) {
                 assertThat(open(sessions, noise.toString())).as("seed " + seed).isNull();
             }
+        }
+    }
+
+    /** The sessions of a policy that is loaded now. */
+    private Sessions selecting(String fields) {
+        Policy policy = ConfigReader.read(
+                        "weir: 1\npolicies: [{ name: in, authenticate: { any-of: [{ oidc: { issuer: \"https://id\", client-id: c, client-secret: \"env:S\", "
+                                + fields + " } }] } }]",
+                        "test.yaml")
+                .orThrow()
+                .policies()
+                .get(0);
+        return new Sessions(
+                (Credential.Oidc) ((Policy.Authenticate) policy)
+                        .requirement()
+                        .credentials()
+                        .get(0),
+                Secret.of(1),
+                clock);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    groups-claim: g, keep-groups: [a]    | groups-claim: g, keep-groups: [a, b] | false
+                    groups-claim: g, keep-groups: [a]    | groups-claim: g, keep-groups: ["a*"] | false
+                    groups-claim: g, keep-groups: [a]    | groups-claim: g                      | false
+                    groups-claim: g                      | groups-claim: h                      | false
+                    claims: [email]                      | groups-claim: g                      | false
+                    claims: [email]                      | claims: [email, name]                | false
+                    claims: [email]                      | consumer: { claim: name }            | false
+                    groups-claim: g, keep-groups: [LONG] | groups-claim: g, keep-groups: [b, LONG] | false
+                    groups-claim: g, keep-groups: [LONG] | groups-claim: g, keep-groups: [LONG] | true
+                    groups-claim: g, keep-groups: [a, b] | groups-claim: g, keep-groups: [b]    | true
+                    groups-claim: g, keep-groups: ["a*"] | groups-claim: g, keep-groups: [ab]   | true
+                    groups-claim: g                      | groups-claim: g, keep-groups: [a]    | true
+                    groups-claim: g, claims: [email]     | consumer: { claim: email }           | true
+                    """)
+    void aSessionEndsWhenThePolicySelectsMore(String before, String after, boolean continues) {
+        String many = IntStream.range(0, 100).mapToObj(i -> "group-" + i).collect(Collectors.joining(", "));
+        String value = begin(selecting(before.replace("LONG", many)));
+        assertThat(value).hasSizeLessThan(500);
+        seconds.incrementAndGet();
+        assertThat(open(selecting(after.replace("LONG", many)), value) != null).isEqualTo(continues);
+    }
+
+    @Test
+    void aPolicyThatSharesTheCookieKnowsOnlyTheGroupsThatWereKept() {
+        Sessions wide = selecting("groups-claim: g");
+        SessionToken session =
+                Objects.requireNonNull(open(wide, begin(selecting("groups-claim: g, keep-groups: [a]"))));
+        assertThat(session.knownGroups()).containsExactly("a");
+        seconds.addAndGet(600);
+        assertThat(knownGroups(wide, wide.renewed(session))).containsExactly("a");
+        assertThat(knownGroups(wide, wide.refreshed(session, null, SessionToken.Grant.NONE)))
+                .containsExactly("a");
+        assertThat(knownGroups(wide, wide.refreshed(session, Map.of("sub", "ann"), SessionToken.Grant.NONE)))
+                .containsExactly("*");
+        assertThat(knownGroups(wide, begin(selecting("groups-claim: h")))).isEmpty();
+    }
+
+    private static List<String> knownGroups(Sessions at, @Nullable String value) {
+        return Objects.requireNonNull(open(at, Objects.requireNonNull(value))).knownGroups();
+    }
+
+    @Test
+    void opensCookiesOfEarlierAndLaterReleases() {
+        Sessions at = selecting("groups-claim: g, keep-groups: [a]");
+        for (String more : List.of("", ",\"later\":{}")) {
+            String json = "{\"id\":\"x\",\"started\":999990,\"seen\":999990,\"claims\":{\"sub\":\"ann\"}" + more + "}";
+            byte[] sealed = Secret.of(1)
+                    .seal("oidc-session", "https://id c weir-session", json.getBytes(StandardCharsets.UTF_8));
+            assertThat(knownGroups(at, Base64.getUrlEncoder().withoutPadding().encodeToString(sealed)))
+                    .containsExactly("a");
         }
     }
 }
