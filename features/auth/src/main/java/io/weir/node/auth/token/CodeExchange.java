@@ -121,7 +121,7 @@ final class CodeExchange {
         if (grant.refreshToken().isEmpty() && policy.session().refresh().isPresent() && !warned) {
             warned = true;
             LOG.warn(
-                    "{} issues no refresh token, so sessions end after session.refresh: request the scope offline_access",
+                    "{} issues no refresh token, so sessions end after session.refresh: request the scope offline_access, if necessary with the parameter prompt=consent",
                     policy.issuer());
         }
         String cookie = sessions.begin(SessionClaims.of(policy, claims, Claims.text(response, "scope")), grant, login);
