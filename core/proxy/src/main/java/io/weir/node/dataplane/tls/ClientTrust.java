@@ -4,6 +4,7 @@ import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.x509.decide.CertificateRules.ChainOrder;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class ClientTrust extends RejectAllTrustManager {
                 ? named(terms.crl().get(), () -> RevokedCertificates.parse(crlText, anchors))
                 : RevokedCertificates.UNKNOWN;
         return new ClientTrust(
-                chains(anchors),
+                chains(revoked.remaining(anchors)),
                 revoked,
                 digest(anchorText, crlText),
                 terms.mode() == ListenerTls.Mode.OPTIONAL_UNVERIFIED,
@@ -92,6 +93,9 @@ final class ClientTrust extends RejectAllTrustManager {
     }
 
     private static X509ExtendedTrustManager chains(List<X509Certificate> anchors) {
+        if (anchors.isEmpty()) {
+            return new RejectAllTrustManager();
+        }
         try {
             return (X509ExtendedTrustManager) TlsContexts.trusting(anchors)[0];
         } catch (GeneralSecurityException | IOException e) {
@@ -289,6 +293,26 @@ final class ClientTrust extends RejectAllTrustManager {
             } catch (GeneralSecurityException e) {
                 return false;
             }
+        }
+
+        /** The authorities that are neither revoked nor below a revoked one. Clients need not send those, so chains do not show them. */
+        List<X509Certificate> remaining(List<X509Certificate> anchors) {
+            List<X509Certificate> left = new ArrayList<>(anchors);
+            List<X509Certificate> gone = anchors.stream()
+                    .filter(one -> !one.getSubjectX500Principal().equals(one.getIssuerX500Principal()))
+                    .filter(one -> hasAnyOf(List.of(one)))
+                    .toList();
+            while (left.removeAll(gone)) {
+                List<X509Certificate> issuers = gone;
+                gone = left.stream()
+                        .filter(one -> hasIssuer(one, issuers) && !hasIssuer(one, left))
+                        .toList();
+            }
+            return left;
+        }
+
+        private static boolean hasIssuer(X509Certificate certificate, List<X509Certificate> candidates) {
+            return candidates.stream().anyMatch(issuer -> ChainOrder.isIssuer(issuer, certificate));
         }
 
         /**

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
@@ -214,6 +215,44 @@ class ClientCertificatesTest {
                     () -> gateway.handshakes().size() == 3);
             assertThat(gateway.handshakes().get(2)).isEqualTo(TlsHandshakeOutcome.CLIENT_CERTIFICATE);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aRevokedAuthorityInTheTrustFileAdmitsNobody(boolean withRoot, @TempDir Path own) throws Exception {
+        TestCa lower = MIDDLE.intermediate("lower");
+        Path trust =
+                Files.writeString(own.resolve("trust.pem"), (withRoot ? CLIENTS.pem() : "") + pem(MIDDLE) + pem(lower));
+        Path list = Files.writeString(own.resolve("crl.pem"), CLIENTS.crl() + MIDDLE.crl() + lower.crl());
+        String terms = "client: { mode: required, trust: \"file:%s\", crl: \"file:%s\" }".formatted(trust, list);
+        TestCertificate below = alone(BELOW);
+        TestCertificate lowest = alone(lower.leaf("lowest").client().issue());
+        try (TestGateway gateway = TestGateway.start(
+                        CERTIFICATES.ports(),
+                        Documents.to(backend).tls(terms, "example-com").toString());
+                WireClient open =
+                        WireClient.secure(gateway.address("public"), SERVERS.trusting(below), "example.com")) {
+            assertThat(open.get("/").status()).isEqualTo(200);
+            assertThat(answers(gateway, lowest, "TLSv1.3")).isTrue();
+
+            Files.writeString(list, CLIENTS.crl(MIDDLE.certificate()) + MIDDLE.crl() + lower.crl());
+            gateway.plane().refreshTls();
+            assertThat(answers(gateway, below, "TLSv1.3")).isFalse();
+            assertThat(answers(gateway, lowest, "TLSv1.3")).isFalse();
+            assertThat(answers(gateway, GOOD, "TLSv1.3")).isEqualTo(withRoot);
+            assertThat(open.isAtItsEnd()).isTrue();
+        }
+    }
+
+    private static String pem(TestCa authority) throws Exception {
+        return "-----BEGIN CERTIFICATE-----\n"
+                + Base64.getMimeEncoder().encodeToString(authority.certificate().getEncoded())
+                + "\n-----END CERTIFICATE-----\n";
+    }
+
+    /** Without its issuers. */
+    private static TestCertificate alone(TestCertificate certificate) {
+        return new TestCertificate(List.of(certificate.leaf()), certificate.key());
     }
 
     private static boolean resumes(TestGateway gateway, javax.net.ssl.SSLContext sessions, String version) {

@@ -130,7 +130,8 @@ public final class CertificateRules {
             return new Arranged(chain, "");
         }
 
-        private static boolean isIssuer(X509Certificate issuer, X509Certificate of) {
+        /** Whether {@code issuer} has the name and the key that signed {@code of}. */
+        public static boolean isIssuer(X509Certificate issuer, X509Certificate of) {
             if (!issuer.getSubjectX500Principal().equals(of.getIssuerX500Principal())) {
                 return false;
             }
