@@ -6,8 +6,10 @@ import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.FileStamp;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -66,8 +68,12 @@ final class CertificateFileWatcher {
         Instant validFrom = Instant.MAX;
         try {
             CertificateTexts texts = files.read(pem);
-            validFrom = ValidityPeriod.nextStart(texts.assemble(name, time).chain(), time);
-            CertificateMaterial read = texts.validate(name, time);
+            List<X509Certificate> chain = texts.assemble(name, time).chain();
+            validFrom = ValidityPeriod.nextStart(chain, time);
+            // A renewal does not wait for its OCSP response, but an unusable response does not replace a good one.
+            boolean renewed =
+                    held.material().filter(old -> old.chain().equals(chain)).isEmpty();
+            CertificateMaterial read = renewed ? texts.assembleValid(name, time) : texts.validate(name, time);
             boolean same = ActiveCertificates.isSame(Optional.of(read), held.material());
             Optional<CertificateMaterial> material = same ? held.material() : Optional.of(read);
             Instant since = same ? held.since() : time;

@@ -23,8 +23,12 @@ final class CertificateFiles {
         CertificateTexts.Named chain = named(source.chain());
         CertificateTexts.Named key = source.key().equals(source.chain()) ? chain : named(source.key());
         Optional<SecretRef> ocsp = source.ocsp();
-        return new CertificateTexts(
-                chain, key, ocsp.isPresent() ? named(ocsp.get()) : new CertificateTexts.Named("", new byte[0]));
+        CertificateTexts.Named none = new CertificateTexts.Named("", new byte[0]);
+        try {
+            return new CertificateTexts(chain, key, ocsp.isPresent() ? named(ocsp.get()) : none);
+        } catch (UnusableCertificateException e) {
+            return new CertificateTexts(chain, key, none, e.reason());
+        }
     }
 
     private CertificateTexts.Named named(SecretRef ref) throws UnusableCertificateException {

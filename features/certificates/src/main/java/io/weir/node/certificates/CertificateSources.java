@@ -99,7 +99,8 @@ final class CertificateSources {
         CertificateTexts texts = stored.texts();
         CertificateMaterial material =
                 anyDate ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
-        return LoadedCertificate.kept(certificate, Optional.of(material), stored.since(), texts.warning(material, now));
+        return LoadedCertificate.kept(certificate, Optional.of(material), stored.since(), texts.warning(material, now))
+                .readAgainAt(ValidityPeriod.nextStart(material.chain(), now));
     }
 
     /** A node that just joined may not have received the certificate yet. */

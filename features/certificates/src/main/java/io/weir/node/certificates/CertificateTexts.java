@@ -23,8 +23,13 @@ import org.bouncycastle.cert.ocsp.SingleResp;
  * The raw texts of one certificate, with labels for error messages. They may be the same text.
  *
  * @param ocsp empty if none
+ * @param ocspProblem why the OCSP response cannot be read; empty if it can, or if there is none
  */
-record CertificateTexts(Named chain, Named key, Named ocsp) {
+record CertificateTexts(Named chain, Named key, Named ocsp, String ocspProblem) {
+    CertificateTexts(Named chain, Named key, Named ocsp) {
+        this(chain, key, ocsp, "");
+    }
+
     /** @param content must not be modified; may be a private key */
     record Named(String what, byte[] content) {
         String text() {
@@ -37,8 +42,20 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
         }
     }
 
-    /** Assembles the certificate and checks that it can be served at {@code now}. */
+    /** As {@link #assembleValid}, and also rejects an OCSP response that is missing or not about the certificate. */
     CertificateMaterial validate(String name, Instant now) throws UnusableCertificateException {
+        CertificateMaterial material = assembleValid(name, now);
+        if (!ocspProblem.isEmpty()) {
+            throw new UnusableCertificateException(ocspProblem);
+        }
+        if (ocsp.content().length > 0) {
+            OcspResponse.read(ocsp.content(), material.leaf(), ocsp.what());
+        }
+        return material;
+    }
+
+    /** Assembles the certificate and checks that it can be served at {@code now}. */
+    CertificateMaterial assembleValid(String name, Instant now) throws UnusableCertificateException {
         CertificateMaterial material = assemble(name, now);
         Optional<String> problem = CertificateRules.validityProblem(material.chain(), now);
         if (problem.isPresent()) {
@@ -47,7 +64,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
         return material;
     }
 
-    /** Assembles the certificate even if it has expired; see {@link #warning}. */
+    /** Assembles the certificate even if it has expired or its OCSP response is unusable; see {@link #warning}. */
     CertificateMaterial assemble(String name, Instant now) throws UnusableCertificateException {
         PemText certificates = PemText.read(chain.text(), chain.what());
         if (certificates.certificates().isEmpty()) {
@@ -69,20 +86,32 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
         return ocsp.content().length == 0 ? bare : stapled(bare, now);
     }
 
-    /** Omits a stale OCSP response, which would make clients reject an otherwise valid certificate. */
-    private CertificateMaterial stapled(CertificateMaterial bare, Instant now) throws UnusableCertificateException {
-        OcspResponse response = OcspResponse.read(ocsp.content(), bare.leaf(), ocsp.what());
-        return now.isAfter(response.until())
-                ? bare
-                : new CertificateMaterial(bare.name(), bare.chain(), bare.key(), response.der());
+    /** Omits a stale or unusable OCSP response, which would make clients reject an otherwise valid certificate. */
+    private CertificateMaterial stapled(CertificateMaterial bare, Instant now) {
+        try {
+            OcspResponse response = OcspResponse.read(ocsp.content(), bare.leaf(), ocsp.what());
+            return now.isAfter(response.until())
+                    ? bare
+                    : new CertificateMaterial(bare.name(), bare.chain(), bare.key(), response.der());
+        } catch (UnusableCertificateException reportedAsWarning) {
+            return bare;
+        }
     }
 
     /** A warning about a usable certificate, or empty. */
     String warning(CertificateMaterial assembled, Instant now) {
         List<String> remarks = new ArrayList<>();
         CertificateRules.validityProblem(assembled.chain(), now).ifPresent(remarks::add);
+        if (!ocspProblem.isEmpty()) {
+            remarks.add(ocspProblem);
+        }
         if (ocsp.content().length > 0 && assembled.ocsp().length == 0) {
-            remarks.add(ocsp.what() + " is too old to be stapled");
+            try {
+                OcspResponse.read(ocsp.content(), assembled.leaf(), ocsp.what());
+                remarks.add(ocsp.what() + " is too old to be stapled");
+            } catch (UnusableCertificateException e) {
+                remarks.add(e.reason());
+            }
         }
         return String.join("; ", remarks);
     }

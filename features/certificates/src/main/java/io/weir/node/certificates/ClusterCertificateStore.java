@@ -1,5 +1,6 @@
 package io.weir.node.certificates;
 
+import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Vault;
 import io.weir.node.secrets.Vault.RecordId;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -21,6 +23,9 @@ import java.util.function.BiConsumer;
 
 /** Uploaded and ACME-issued certificates, stored encrypted on every node. */
 public final class ClusterCertificateStore {
+    /** Some ACME servers do not backdate certificates, and their clocks may be ahead of this node's. */
+    private static final Duration MAX_EARLY = Duration.ofHours(1);
+
     private final Vault vault;
     private final InstantSource clock;
 
@@ -72,7 +77,9 @@ public final class ClusterCertificateStore {
         Instant now = clock.instant();
         StoredCertificate stored = new StoredCertificate(
                 chain.getBytes(StandardCharsets.UTF_8), key.getBytes(StandardCharsets.UTF_8), ocsp, now);
-        stored.texts().validate(name, now);
+        Instant start =
+                ValidityPeriod.nextStart(stored.texts().assemble(name, now).chain(), now);
+        stored.texts().validate(name, origin == Origin.ACME && start.isBefore(now.plus(MAX_EARLY)) ? start : now);
         byte[] bytes = stored.bytes();
         if (bytes.length > Vault.MAX_BYTES) {
             throw new UnusableCertificateException("has more than " + Vault.MAX_BYTES + " bytes");

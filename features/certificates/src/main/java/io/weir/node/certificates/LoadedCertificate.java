@@ -3,6 +3,7 @@ package io.weir.node.certificates;
 import io.weir.config.model.Certificate;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.FileStamp;
+import io.weir.node.x509.decide.CertificateRules;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.Optional;
  * @param marks file stamps taken before the last read
  * @param changing the latest stamps; equal to {@code marks} if unchanged
  * @param problem why the newest texts are not used, or a warning; empty if none
- * @param readAgain when its unchanged files become valid; {@link Instant#MAX} if they wait for no date
+ * @param readAgain when its unchanged texts become valid; {@link Instant#MAX} if they wait for no date
  */
 record LoadedCertificate(
         Certificate declared,
@@ -60,6 +61,16 @@ record LoadedCertificate(
             return time.isBefore(readAgain) ? Step.REST : Step.READ;
         }
         return now.equals(changing) ? Step.READ : Step.WAIT;
+    }
+
+    /** Whether this one is within its validity period and {@code next} is not, so that it must not be replaced yet. */
+    boolean isPreferredTo(LoadedCertificate next, Instant now) {
+        return isValid(now) && !next.isValid(now);
+    }
+
+    private boolean isValid(Instant now) {
+        return material.isPresent()
+                && CertificateRules.validityProblem(material.get().chain(), now).isEmpty();
     }
 
     LoadedCertificate seen(Map<Path, FileStamp> now) {

@@ -103,7 +103,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         long now = clock.nanos();
         try {
             files.poll();
-            kept.look();
+            kept.look(clock.instant());
             if (now - nextExpiryNanos >= 0) {
                 nextExpiryNanos = now + EXPIRY_INTERVAL.toNanos();
                 expiry.look();
@@ -184,13 +184,14 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
     /** One that the change does not touch never rejects it. If it is unusable now, the live one stays, as it would without the change. */
     private LoadedCertificate load(Certificate certificate, Occasion occasion) throws UnusableCertificateException {
-        try {
+        LoadedCertificate held = active.live().get(certificate.name());
+        if (held == null || !held.declared().equals(certificate)) {
             return sources.load(certificate, occasion);
+        }
+        try {
+            LoadedCertificate next = sources.load(certificate, occasion);
+            return held.isPreferredTo(next, clock.instant()) ? held : next;
         } catch (UnusableCertificateException e) {
-            LoadedCertificate held = active.live().get(certificate.name());
-            if (held == null || !held.declared().equals(certificate)) {
-                throw e;
-            }
             return held;
         }
     }
@@ -291,15 +292,15 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             this.activeCertificates = activeCertificates;
         }
 
-        void look() {
+        void look(Instant now) {
             for (CertificateSet set : activeCertificates.sets()) {
                 for (LoadedCertificate held : set.all()) {
-                    CertificateSources.origin(held.declared().source()).ifPresent(origin -> look(held, origin));
+                    CertificateSources.origin(held.declared().source()).ifPresent(origin -> look(held, origin, now));
                 }
             }
         }
 
-        private void look(LoadedCertificate held, Origin origin) {
+        private void look(LoadedCertificate held, Origin origin, Instant now) {
             String name = held.declared().name();
             try {
                 if (kept.isUnreadable(origin, name)) {
@@ -307,13 +308,18 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                             "it cannot be decrypted with the cluster secret of this node");
                 }
                 Optional<Instant> since = kept.since(origin, name);
-                if (since.isPresent()
-                        && (held.material().isEmpty() || !since.get().equals(held.since()))) {
-                    activeCertificates.replace(
-                            held,
-                            sources.kept(
-                                    held.declared(), kept.stored(origin, name).orElseThrow(), true));
-                    LOG.info("certificate {}: renewed", name);
+                if (since.isEmpty()) {
+                    return;
+                }
+                boolean renewed = held.material().isEmpty() || !since.get().equals(held.since());
+                if (!renewed && now.isBefore(held.readAgain())) {
+                    return;
+                }
+                LoadedCertificate next =
+                        sources.kept(held.declared(), kept.stored(origin, name).orElseThrow(), true);
+                if (!held.isPreferredTo(next, now)) {
+                    activeCertificates.replace(held, next);
+                    LOG.info("certificate {}: {}", name, renewed ? "renewed" : "has become valid");
                 }
             } catch (UnusableCertificateException e) {
                 if (!held.problem().equals(e.reason())) {

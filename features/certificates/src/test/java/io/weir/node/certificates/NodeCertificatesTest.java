@@ -332,11 +332,66 @@ final class NodeCertificatesTest {
         TestCertificate early = validInDays(1, 90).write(folder, "a");
         Await.until(() -> "it is seen", () -> certificates.live().stream()
                 .anyMatch(held -> held.problem().contains("is not valid before")));
-        activate(files("a", "a"));
-        assertEquals(old.leaf().getSerialNumber(), serial("a"));
+        for (Occasion occasion : Occasion.values()) {
+            certificates.stage(files("a", "a"), occasion).activate();
+            assertEquals(old.leaf().getSerialNumber(), serial("a"), occasion.name());
+        }
 
         ahead = Duration.ofDays(2);
         awaitSerial("a", early);
+    }
+
+    private TestCertificate orderValidIn(Duration wait) throws UnusableCertificateException {
+        Instant start = clock.instant().plus(wait);
+        TestCertificate issued =
+                CA.leaf("a.test").valid(start, start.plus(Duration.ofDays(9))).issue();
+        kept.store(Origin.ACME, "shop", issued.chainPem(), issued.keyPem(), new byte[0]);
+        return issued;
+    }
+
+    @Test
+    void anOrderedCertificateMayStartSlightlyInTheFuture() throws UnusableCertificateException {
+        assertThrows(UnusableCertificateException.class, () -> orderValidIn(Duration.ofHours(2)));
+        TestCertificate first = orderValidIn(Duration.ofMinutes(10));
+        activate(ordered(""));
+        assertEquals(first.leaf().getSerialNumber(), serial("shop"));
+
+        ahead = Duration.ofMinutes(20);
+        upload("wakes-the-watcher", issue());
+        Await.until(() -> "its warning ends", () -> certificates.live().stream()
+                .allMatch(held -> held.problem().isEmpty()));
+        TestCertificate second = orderValidIn(Duration.ofMinutes(10));
+        activate(ordered(""));
+        assertEquals(first.leaf().getSerialNumber(), serial("shop"));
+
+        ahead = Duration.ofMinutes(40);
+        upload("wakes-the-watcher", issue());
+        awaitSerial("shop", second);
+    }
+
+    @Test
+    void theOcspResponseOfThePreviousCertificateStopsNeitherARenewalNorARestart() throws IOException {
+        TestCertificate old = issue().write(folder, "a");
+        Files.write(
+                folder.resolve("a.ocsp"), MadeByHand.ocsp(old, CA, Instant.now().plus(Duration.ofDays(1))));
+        GatewayConfig document =
+                document("{ name: a, chain: \"file:a.pem\", key: \"file:a.key\", ocsp: \"file:a.ocsp\" }");
+        activate(document);
+        TestCertificate renewed = issue().write(folder, "a");
+        awaitSerial("a", renewed);
+        assertEquals(0, Objects.requireNonNull(certificates.current("a")).ocsp().length);
+
+        activate(document());
+        assertThrows(StagingException.class, () -> activate(document));
+        certificates.stage(document, Occasion.DECIDED).activate();
+        assertEquals(renewed.leaf().getSerialNumber(), serial("a"));
+        assertTrue(certificates.live().stream().allMatch(held -> held.problem().contains("about this certificate")));
+
+        activate(document());
+        Files.delete(folder.resolve("a.ocsp"));
+        assertThrows(StagingException.class, () -> activate(document));
+        certificates.stage(document, Occasion.DECIDED).activate();
+        assertTrue(certificates.live().stream().allMatch(held -> held.problem().endsWith("a.ocsp does not exist")));
     }
 
     @Test
