@@ -1,6 +1,7 @@
 package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.testkit.Documents;
@@ -11,6 +12,8 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.net.SocketException;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -98,6 +101,26 @@ final class BodiesTest {
             assertThat(got.field("Connection")).as("its end is the body's").contains("close");
             assertThat(got.body()).isEqualTo("hello world");
         });
+    }
+
+    /** After an orderly close, a proxy in front would pass on the part as the whole. */
+    @EveryTransport
+    void anHttp10ClientIsResetIfABodyWithoutALengthIsIncomplete(Transport transport) {
+        CountDownLatch received = new CountDownLatch(1);
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write("HTTP/1.1 200 OK\r\n" + CHUNKED + "\r\n4\r\nhalf\r\n");
+                    received.await();
+                });
+                TestGateway gateway =
+                        TestGateway.start(transport, Documents.to(backend).toString());
+                WireClient client = gateway.client().send("GET / HTTP/1.0\r\n\r\n")) {
+            assertThat(client.head().status()).isEqualTo(200);
+            assertThat(client.bytes(4)).isEqualTo("half");
+            received.countDown();
+
+            assertThatThrownBy(() -> client.socket().getInputStream().read()).isInstanceOf(SocketException.class);
+        }
     }
 
     @EveryTransport

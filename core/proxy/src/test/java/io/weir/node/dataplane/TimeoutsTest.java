@@ -187,6 +187,19 @@ final class TimeoutsTest {
         }
     }
 
+    @Test
+    void anEmptyLineAfterABodyLeavesTheConnectionIdle() {
+        try (TestBackend backend = TestBackend.saying("ok");
+                TestGateway gateway = TestGateway.start(Documents.to(backend)
+                        .listener("timeouts: { idle: 500ms, head: 1h }")
+                        .toString());
+                WireClient client =
+                        gateway.client().send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx\r\n")) {
+            assertThat(client.answer().body()).isEqualTo("ok");
+            assertThat(client.isAtItsEnd()).isTrue();
+        }
+    }
+
     /** However much of it comes: the time is for the whole head. */
     @Test
     void aHeadThatDripsInIsAnswered408() {

@@ -30,6 +30,7 @@ import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.protocol.http.HeaderName;
@@ -174,6 +175,10 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         return !closing && (exchange != null || isWritable());
     }
 
+    boolean isBetweenRequests() {
+        return exchange == null;
+    }
+
     /** The current exchange, started if there is none. */
     Exchange currentExchange() {
         Exchange current = exchange;
@@ -277,14 +282,22 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     /** Closes at once; the client sees a truncated response. */
     @Override
     public void abort() {
+        if (channel().isOpen() && needsReset()) {
+            channel().config().setOption(ChannelOption.SO_LINGER, 0);
+        }
         if (tls == null) {
-            if (tunnel) {
-                channel().config().setOption(ChannelOption.SO_LINGER, 0); // propagate the reset
-            }
             channel().close();
         } else {
             tls.abort(channel());
         }
+    }
+
+    /** Whether the client would take an orderly close for the end of its data (RFC 9112 §8). */
+    private boolean needsReset() {
+        if (tunnel) {
+            return tls == null;
+        }
+        return response.isCloseDelimited() && (exchange != null || NettyInternals.unsent(channel()) != 0);
     }
 
     private void deadlinePassed() {

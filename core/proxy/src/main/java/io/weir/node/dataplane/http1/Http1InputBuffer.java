@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Buffers a connection's unconsumed input and feeds it to successive exchanges. Stops reading when too much is buffered. */
 final class Http1InputBuffer {
     private static final int MAX_WAITING = Pace.MIN_BYTES;
+    private static final short CRLF = '\r' << 8 | '\n';
 
     private final Http1ClientConnection connection;
     private @Nullable ByteBuf pending;
@@ -70,6 +71,11 @@ final class Http1InputBuffer {
     private boolean feedOnce() {
         ByteBuf in = pending;
         if (in == null || !connection.takesInput()) {
+            return false;
+        }
+        // Some clients send CRLF after a body (RFC 9112 §2.2). It must not start the timeout of a head.
+        if (in.readableBytes() == 2 && connection.isBetweenRequests() && in.getShort(in.readerIndex()) == CRLF) {
+            drop();
             return false;
         }
         Exchange current = connection.currentExchange();

@@ -23,6 +23,7 @@ final class Http1ResponseWriter {
     private final Http1ClientConnection client;
     private @Nullable BodyReader chunks;
     private Form form = Form.AS_IS;
+    private boolean closeDelimited;
 
     /** The framing conversion. */
     private enum Form {
@@ -67,7 +68,8 @@ final class Http1ResponseWriter {
                 || framing == Framing.CLOSE
                 || framing == Framing.FRAMES && head.headers().contentLength() < 0 && !tunnel;
         form = !open ? Form.AS_IS : form(framing, http10);
-        exchange.decideKeepAlive(!(open && http10));
+        closeDelimited = open && http10;
+        exchange.decideKeepAlive(!closeDelimited);
         if (form == Form.UNCHUNK) {
             chunks = BodyReader.unchunking(false);
         }
@@ -86,6 +88,11 @@ final class Http1ResponseWriter {
             to.write(bytes, to.voidPromise());
             part(in, start, length, ended);
         }
+    }
+
+    /** Whether only the end of the connection tells the client where the body ends. */
+    boolean isCloseDelimited() {
+        return closeDelimited;
     }
 
     private static Form form(Framing framing, boolean http10) {
