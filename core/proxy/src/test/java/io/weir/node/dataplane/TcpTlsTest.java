@@ -16,13 +16,21 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -239,6 +247,73 @@ final class TcpTlsTest {
             assertThat(gateway.endedTcp().get(0).bytesIn()).as("in plain text").isEqualTo(text.length());
             assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL);
         }
+    }
+
+    /** As a client of syslog does. The backend delays its own handshake until the client has left. */
+    @EveryTransport
+    void dataOfAClientThatEndsTlsBeforeTheBackendIsReachedIsDelivered(Transport transport) throws IOException {
+        TestCertificates certificates =
+                new TestCertificates().put("own", CA.leaf("a.org").issue());
+        CountDownLatch left = new CountDownLatch(1);
+        CompletableFuture<String> received = new CompletableFuture<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    left.await();
+                    try (Socket secured = CA.trusting(CA.leaf("a.org").issue())
+                            .getSocketFactory()
+                            .createSocket(connection.socket(), null, true)) {
+                        received.complete(new String(secured.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+                    }
+                });
+                TestGateway gateway = TestGateway.start(
+                        transport,
+                        2,
+                        FakePorts.NO_LIMITS,
+                        certificates,
+                        ending(backend, "to: a").replace("endpoints:", "tls: { verify: false }, endpoints:"));
+                HeldSocket socket = new HeldSocket(gateway.address("public"));
+                WireClient client = WireClient.secure(socket, CA.trusting(), "a.org")) {
+            client.send("one line").endOutput();
+            socket.release();
+            assertThat(client.isAtItsEnd()).isTrue();
+            left.countDown();
+
+            Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
+            assertThat(received.join()).isEqualTo("one line");
+        }
+    }
+
+    /** Sends what was written only before a read or on request, so that the end of a handshake arrives together with the data. */
+    private static final class HeldSocket extends Socket {
+        private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+
+        HeldSocket(InetSocketAddress address) throws IOException {
+            super(address.getAddress(), address.getPort());
+        }
+
+        void release() throws IOException {
+            held.writeTo(super.getOutputStream());
+            held.reset();
+        }
+
+        @Override
+        public OutputStream getOutputStream() {
+            return held;
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return new FilterInputStream(super.getInputStream()) {
+                @Override
+                public int read(byte[] bytes, int start, int length) throws IOException {
+                    release();
+                    return super.read(bytes, start, length);
+                }
+            };
+        }
+
+        @Override
+        public void shutdownOutput() {}
     }
 
     @EveryTransport

@@ -62,6 +62,9 @@ public final class TcpConnection implements OpenConnection {
     private TcpMeter meter = TcpMeter.NONE;
     private long idleNanos;
     private boolean counted;
+    /** The client has ended TLS in an orderly way before the endpoint was reached, and its data is still to be delivered. */
+    private boolean clientEnded;
+
     private @Nullable ConnectionAdmission admission;
 
     private enum Phase {
@@ -238,7 +241,7 @@ public final class TcpConnection implements OpenConnection {
         pending = null;
         TcpRelay begun = new TcpRelay(this, client, side, summary, meter, idleNanos);
         relay = begun;
-        begun.begin(first);
+        begun.begin(first, clientEnded);
     }
 
     /** Handles bytes received before or after relaying. */
@@ -254,6 +257,9 @@ public final class TcpConnection implements OpenConnection {
     void onInputEnded(TcpSide side, boolean inTls) {
         if (phase == Phase.START) {
             finish(TcpCloseReason.BAD_START);
+        } else if (inTls && side == client && pending != null) {
+            clientEnded = true;
+            client.close();
         } else if (inTls && side == client) {
             finish(TcpCloseReason.CLIENT_RESET);
         }
@@ -263,11 +269,16 @@ public final class TcpConnection implements OpenConnection {
         if (!(cause instanceof IOException || cause instanceof DecoderException)) {
             LOG.error("a connection failed and is closed", cause);
         }
-        if (side == client || side == backend) {
+        if (isNeeded(side)) {
             finish(brokenBy(side));
         } else {
             side.close();
         }
+    }
+
+    /** False for a failed attempt, and for a client that has sent all its data. */
+    private boolean isNeeded(TcpSide side) {
+        return side == client ? !clientEnded : side == backend;
     }
 
     TcpCloseReason brokenBy(TcpSide side) {
@@ -275,7 +286,7 @@ public final class TcpConnection implements OpenConnection {
     }
 
     void onGone(TcpSide side) {
-        if (side == client || side == backend) { // otherwise a failed attempt
+        if (isNeeded(side)) {
             finish(brokenBy(side));
         }
     }

@@ -33,8 +33,11 @@ final class TcpRelay {
         this.idleNanos = idleNanos;
     }
 
-    /** @param first client bytes already received; null if none */
-    void begin(@Nullable ByteBuf first) {
+    /**
+     * @param first client bytes already received; null if none
+     * @param tlsEnded whether the client has ended TLS after them
+     */
+    void begin(@Nullable ByteBuf first, boolean tlsEnded) {
         client.relayBy(this);
         backend.relayBy(this);
         connection.setDeadline(System.nanoTime() + idleNanos);
@@ -42,7 +45,9 @@ final class TcpRelay {
             onBytes(client, first);
             backend.flush();
         }
-        if (client.inputEnded()) {
+        if (tlsEnded) {
+            onTlsEnded(client);
+        } else if (client.inputEnded()) {
             backend.endOutput();
         } else if (backend.isWritable()) {
             client.setReading(true);
