@@ -291,6 +291,23 @@ final class ConnectionAdmissionTest {
         }
     }
 
+    /** Without the routes of its listener, the request would get one that it could not reach before. */
+    @Test
+    void aRemovedListenerRoutesNoFurtherRequest() {
+        change(Documents.to(backend));
+        try (WireClient kept = ask(ask(gateway.client(), "/download"), "/next")) {
+            kept.head();
+            change(Documents.to(backend).toString().replace("name: public", "name: other"));
+            finish.countDown();
+
+            assertThat(kept.bytes(8)).isEqualTo("halfhalf");
+            WireMessage next = kept.answer();
+            assertThat(next.status()).isEqualTo(421);
+            assertThat(next.field("Connection")).contains("close");
+            assertThat(backend.requests()).hasSize(1);
+        }
+    }
+
     @Test
     void aPlainConnectionIsCutOffAfterTheGraceTimeWhenTheListenerGetsTls() {
         change(Documents.to(backend));

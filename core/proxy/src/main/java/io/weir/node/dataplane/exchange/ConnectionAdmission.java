@@ -1,7 +1,9 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.config.model.Listener;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.tls.TlsConnection.Standing;
+import io.weir.node.state.Snapshot;
 import io.weir.protocol.http.Problem;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +100,19 @@ public final class ConnectionAdmission {
             case LIST_EXPIRED -> DataPlaneProblems.NO_REVOCATION_LIST;
             case EXPIRED, REVOKED -> DataPlaneProblems.CLIENT_CERTIFICATE;
         };
+    }
+
+    /** Whether the listener is removed, and no other has its name. The revision then lacks the routes and policies that were meant for it. */
+    boolean hasLostListener(Snapshot revision) {
+        if (!gate.isRemoved()) {
+            return false;
+        }
+        for (Listener listener : revision.listeners()) {
+            if (listener.name().equals(gate.name())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether the client's certificate is revoked or has expired. */

@@ -34,6 +34,8 @@ final class DataPlaneProblems {
             503, "no-revocation-list", "The issuer of the client certificate has no current revocation list");
     static final Problem MISDIRECTED =
             Problem.of(421, "misdirected-request", "The connection's certificate does not cover the requested host");
+    static final Problem LISTENER_REMOVED =
+            Problem.of(421, "misdirected-request", "The connection's listener has been removed");
     static final Problem BAD_EXPECTATION = Problem.of(417, "expectation-failed", "Unsupported expectation");
     static final Problem HTTP2_ONLY = Problem.of(505, "unsupported-version", "HTTP version not supported")
             .withDetail("This listener supports only HTTP/2");

@@ -332,6 +332,9 @@ public final class Exchange {
         }
         ConnectionAdmission admission = client().admission();
         Problem notAdmitted = admission == null ? null : admission.denial();
+        if (notAdmitted == null && admission != null && admission.hasLostListener(snapshot)) {
+            notAdmitted = DataPlaneProblems.LISTENER_REMOVED;
+        }
         tellClientCertificate();
         record.routingHeaders = snapshot.routing().headers();
         HeaderTable fields = request.headers();
