@@ -309,6 +309,29 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
+    void aListenerRoutesNoRequestOnceItsRoutesAreGone() {
+        change(Documents.to(backend));
+        try (WireClient kept = gateway.client()) {
+            String next = Documents.to(backend).toString().replace("name: public", "name: other");
+            gateway.stage(next, () -> assertThat(kept.get("/").status()).isEqualTo(421))
+                    .activate();
+        }
+    }
+
+    @Test
+    void aTcpListenerAcceptsClientsWhileItIsRenamed() {
+        String fixed = tcp("").replaceFirst(
+                        "127.0.0.1:0", "127.0.0.1:" + gateway.address("public").getPort());
+        change(fixed);
+        gateway.stage(fixed.replace("name: public", "name: other"), () -> {
+                    try (WireClient client = client(null)) {
+                        assertKept(client);
+                    }
+                })
+                .activate();
+    }
+
+    @Test
     void aPlainConnectionIsCutOffAfterTheGraceTimeWhenTheListenerGetsTls() {
         change(Documents.to(backend));
         try (WireClient idle = gateway.client();

@@ -376,7 +376,12 @@ public final class TestGateway implements AutoCloseable {
     }
 
     /** A document that could be made live. */
-    public synchronized ListenerSet.Staged stage(String document) {
+    public ListenerSet.Staged stage(String document) {
+        return stage(document, () -> {});
+    }
+
+    /** @param meanwhile runs when the routes are live and the listeners are not yet */
+    public synchronized ListenerSet.Staged stage(String document, Runnable meanwhile) {
         Snapshot snapshot = filtered(compiler.compile(
                 ++revision, "", ConfigReader.read(document, "test.yaml").orThrow()));
         ListenerSet.Staged sockets = plane.stage(snapshot);
@@ -384,6 +389,7 @@ public final class TestGateway implements AutoCloseable {
             @Override
             public void activate() {
                 snapshots.activate(snapshot);
+                meanwhile.run();
                 sockets.activate();
             }
 

@@ -1,6 +1,5 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.config.model.Listener;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.tls.TlsConnection.Standing;
 import io.weir.node.state.Snapshot;
@@ -104,15 +103,7 @@ public final class ConnectionAdmission {
 
     /** Whether the listener is removed, and no other has its name. The revision then lacks the routes and policies that were meant for it. */
     boolean hasLostListener(Snapshot revision) {
-        if (!gate.isRemoved()) {
-            return false;
-        }
-        for (Listener listener : revision.listeners()) {
-            if (listener.name().equals(gate.name())) {
-                return false;
-            }
-        }
-        return true;
+        return gate.nameIn(revision) == null;
     }
 
     /** Whether the client's certificate is revoked or has expired. */

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTls;
@@ -7,6 +8,7 @@ import io.weir.node.dataplane.decide.SiteTable;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.state.AddressLists;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.Snapshot;
 import io.weir.node.state.decide.GcraRate;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedRequest;
@@ -21,6 +23,8 @@ public final class ListenerState {
     private volatile Settings settings;
     private volatile @Nullable ListenerTlsContext tls;
     private volatile boolean removed;
+    /** As configured; null for an internal listener. */
+    private volatile @Nullable HostPort address;
 
     /** What a listener expects on a new connection. Its connections cannot follow a change of this. */
     public record Framing(boolean proxied, boolean tcp, boolean secure) {}
@@ -112,6 +116,7 @@ public final class ListenerState {
     public ListenerState(Listener listener, AddressLists lists, @Nullable ListenerTlsContext tls) {
         this.settings = Settings.of(listener, lists, tls, null);
         this.tls = tls;
+        this.address = listener.address();
     }
 
     /** @param own handles all requests on this internal listener */
@@ -129,6 +134,7 @@ public final class ListenerState {
     public void update(Listener listener, AddressLists lists, @Nullable ListenerTlsContext newTls) {
         settings = Settings.of(listener, lists, newTls, null);
         tls = newTls;
+        address = listener.address();
     }
 
     /** The listener is in no revision any more. */
@@ -147,6 +153,23 @@ public final class ListenerState {
 
     public String name() {
         return settings.name;
+    }
+
+    /** The name of this listener in a revision, which goes live shortly before {@link #update} or {@link #remove}; null if it lacks it. */
+    public @Nullable String nameIn(Snapshot revision) {
+        String name = name();
+        String renamed = null;
+        List<Listener> listeners = revision.listeners();
+        for (int i = 0; i < listeners.size(); i++) {
+            Listener one = listeners.get(i);
+            if (one.name().equals(name)) {
+                return name;
+            }
+            if (!removed && one.address().port() != 0 && one.address().equals(address)) {
+                renamed = one.name();
+            }
+        }
+        return renamed;
     }
 
     /** The per-address limits. */

@@ -17,6 +17,7 @@ import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tcp.TcpAttempts.UpstreamProxyHeader;
 import io.weir.node.dataplane.tls.ClientHelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshot.TcpPlan;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
@@ -172,7 +173,9 @@ public final class TcpConnection implements OpenConnection {
     }
 
     private void choose() {
-        TcpPlan plan = loop.snapshots().current().tcp().get(gate.name());
+        Snapshot revision = loop.snapshots().current();
+        String name = gate.nameIn(revision);
+        TcpPlan plan = name == null ? null : revision.tcp().get(name);
         if (plan == null) {
             finish(TcpCloseReason.NO_UPSTREAM);
         } else {
