@@ -35,8 +35,8 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outbound calls with the JDK client: HTTP/2 if offered over TLS, otherwise HTTP/1.1. Verifies certificates and host
- * names, follows no redirects and keeps no cookies. One client and connection pool per set of trusted CAs.
+ * Outbound calls with the JDK client: usually over HTTP/1.1. Verifies certificates and host names,
+ * follows no redirects and keeps no cookies. One client and connection pool per set of trusted CAs.
  */
 public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     private static final Duration CONNECT = Duration.ofSeconds(3);
@@ -124,12 +124,19 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
         HttpRequest.Builder builder = HttpRequest.newBuilder(call.uri())
                 .method(call.method(), body)
                 .timeout(clockOf(call).timeout(call.timeout()));
-        if (!"https".equalsIgnoreCase(call.uri().getScheme())) {
-            // Without TLS the client would ask for an upgrade to HTTP/2 with each first request of a connection.
-            builder.version(HttpClient.Version.HTTP_1_1);
-        }
         call.fields().forEach(builder::header);
-        return builder.build();
+        return builder.version(version(call)).build();
+    }
+
+    /**
+     * With HTTP/2, the client of JDK 17 fails the calls beyond the server's limit of streams, and all open calls at a
+     * GOAWAY. But only with HTTP/2 does it keep header bytes beyond ASCII.
+     */
+    private static HttpClient.Version version(Call call) {
+        boolean needsHttp2 = "https".equalsIgnoreCase(call.uri().getScheme())
+                && call.fields().values().stream()
+                        .anyMatch(value -> value.chars().anyMatch(c -> c > 0x7f));
+        return needsHttp2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1;
     }
 
     private static Map<String, List<String>> fields(HttpHeaders headers) {

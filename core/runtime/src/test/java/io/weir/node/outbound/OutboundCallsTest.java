@@ -130,6 +130,20 @@ class OutboundCallsTest {
         }
     }
 
+    @Test
+    void usesHttp1AlthoughTheServerPrefersHttp2() {
+        TestCa ca = TestCa.root("calls");
+        try (TestBackend server = TestBackend.secure(
+                        ca.trusting(ca.leaf("localhost").issue()), "ok")
+                .agreeing("h2", "http/1.1")) {
+            URI uri = URI.create("https://localhost:" + server.port() + "/");
+            calls.send(HttpCalls.Call.get(uri, LONG, 100, List.of(ca.certificate())))
+                    .toCompletableFuture()
+                    .join();
+            assertThat(server.request().start()).isEqualTo("GET / HTTP/1.1");
+        }
+    }
+
     private int secureCall(HttpServer server, X509Certificate... trust) {
         URI uri = URI.create("https://localhost:" + server.getAddress().getPort() + "/");
         return calls.send(HttpCalls.Call.get(uri, LONG, 100, List.of(trust)))
