@@ -11,10 +11,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -70,10 +73,29 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
 
     private CompletionStage<Reply> send(HttpClient client, Call call, Optional<Path> file) {
         try {
-            return exchange(client, call, request(call, file), null);
+            HttpRequest request = request(call, file);
+            return call.isRepeatable() ? repeated(client, call, request) : exchange(client, call, request, null);
         } catch (FileNotFoundException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** A server may close a kept connection just as it is used. The client itself repeats only GET and HEAD. */
+    private CompletionStage<Reply> repeated(HttpClient client, Call call, HttpRequest request) {
+        CompletableFuture<Reply> reply = exchange(client, call, request, null)
+                .exceptionallyCompose(failure -> isDisconnect(Failures.unwrap(failure))
+                        ? exchange(client, call, request, null)
+                        : CompletableFuture.failedStage(failure))
+                .toCompletableFuture();
+        return clockOf(call).orTimeout(reply, call.timeout());
+    }
+
+    private static boolean isDisconnect(Throwable failure) {
+        return failure instanceof IOException
+                && !(failure instanceof HttpTimeoutException
+                        || failure instanceof ConnectException
+                        || failure instanceof SSLHandshakeException
+                        || failure instanceof ResponseTooLarge);
     }
 
     /** May block, to create a client. */

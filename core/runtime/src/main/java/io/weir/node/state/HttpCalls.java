@@ -43,6 +43,7 @@ public interface HttpCalls {
      * @param maxBytes the response size limit
      * @param trust the only trusted CAs; empty for the system's
      * @param verifies false accepts any certificate
+     * @param isRepeatable it is sent once more if the connection ends without a response
      */
     record Call(
             String method,
@@ -53,7 +54,8 @@ public interface HttpCalls {
             int maxBytes,
             List<X509Certificate> trust,
             boolean verifies,
-            boolean hasConfiguredTimeout) {
+            boolean hasConfiguredTimeout,
+            boolean isRepeatable) {
         public Call(
                 String method,
                 URI uri,
@@ -63,7 +65,7 @@ public interface HttpCalls {
                 int maxBytes,
                 List<X509Certificate> trust,
                 boolean verifies) {
-            this(method, uri, fields, body, timeout, maxBytes, trust, verifies, false);
+            this(method, uri, fields, body, timeout, maxBytes, trust, verifies, false, false);
         }
 
         public Call(
@@ -83,12 +85,18 @@ public interface HttpCalls {
         }
 
         public Call withFields(Map<String, String> others) {
-            return new Call(method, uri, others, body, timeout, maxBytes, trust, verifies, hasConfiguredTimeout);
+            return new Call(
+                    method, uri, others, body, timeout, maxBytes, trust, verifies, hasConfiguredTimeout, isRepeatable);
         }
 
         /** Marks the timeout as one that the user has set. */
         public Call withConfiguredTimeout() {
-            return new Call(method, uri, fields, body, timeout, maxBytes, trust, verifies, true);
+            return new Call(method, uri, fields, body, timeout, maxBytes, trust, verifies, true, isRepeatable);
+        }
+
+        /** Marks the call as one that the server may get twice. */
+        public Call repeatable() {
+            return new Call(method, uri, fields, body, timeout, maxBytes, trust, verifies, hasConfiguredTimeout, true);
         }
 
         public static Call get(URI uri, Duration timeout, int maxBytes, List<X509Certificate> trust) {

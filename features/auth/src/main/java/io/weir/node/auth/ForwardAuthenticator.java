@@ -99,7 +99,8 @@ final class ForwardAuthenticator implements Authenticator {
                                             MAX_BYTES,
                                             List.of(),
                                             policy.verifies())
-                                    .withConfiguredTimeout());
+                                    .withConfiguredTimeout()
+                                    .repeatable());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e); // the workers are overloaded
         }

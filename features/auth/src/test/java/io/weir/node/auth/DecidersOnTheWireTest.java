@@ -406,4 +406,20 @@ class DecidersOnTheWireTest {
                     .isEqualTo(200);
         }
     }
+
+    @Test
+    void introspectionIsRepeatedIfAKeptConnectionIsClosed() {
+        try (TestBackend server = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write(TestBackend.ok("{\"active\":true,\"sub\":\"ann\"}"));
+                    connection.request();
+                });
+                TestGateway gateway = gateway("introspection: { endpoint: \"http://" + server.address()
+                        + "/\", client-id: c, client-secret: \"env:SECRET\" }");
+                WireClient client = gateway.client()) {
+            for (String token : List.of("one", "two", "three")) {
+                assertThat(ask(client, token).status()).as(token).isEqualTo(200);
+            }
+        }
+    }
 }

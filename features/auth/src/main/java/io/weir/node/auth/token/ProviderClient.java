@@ -97,10 +97,11 @@ final class ProviderClient {
         return post(uri, form, client, trust, timeout, call -> call);
     }
 
-    /** The same, with a timeout that the user has set. */
+    /** The same for a query, which may be repeated, with a timeout that the user has set. */
     CompletionStage<HttpCalls.Reply> postWithin(
             URI uri, Map<String, String> form, Client client, Optional<SecretRef> trust, Duration timeout) {
-        return post(uri, form, client, trust, timeout, HttpCalls.Call::withConfiguredTimeout);
+        return post(uri, form, client, trust, timeout, call -> call.withConfiguredTimeout()
+                .repeatable());
     }
 
     private CompletionStage<HttpCalls.Reply> post(
