@@ -213,6 +213,9 @@ final class ForwardAuthenticator implements Authenticator {
     private static void relay(FilterContext exchange, HttpCalls.Reply reply) {
         exchange.log().blame(Blame.ofAuthServer(reply.status()));
         pass(exchange, reply, PASSED_ON);
+        if (reply.body().length > 0) {
+            pass(exchange, reply, List.of("Content-Encoding"));
+        }
         String type = first(reply, "Content-Type");
         exchange.response().send(reply.status(), type == null ? "text/plain" : type, reply.body());
     }

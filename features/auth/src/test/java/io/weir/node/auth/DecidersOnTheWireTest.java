@@ -422,4 +422,14 @@ class DecidersOnTheWireTest {
             }
         }
     }
+
+    @Test
+    void aDenialKeepsItsContentEncoding() {
+        try (TestBackend decider = TestBackend.answering(
+                        request -> "HTTP/1.1 403 No\r\nContent-Encoding: br\r\nContent-Length: 1\r\n\r\n;");
+                TestGateway gateway = gateway(decider(decider, ""));
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").field("Content-Encoding")).contains("br");
+        }
+    }
 }
