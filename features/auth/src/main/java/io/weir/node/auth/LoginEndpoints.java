@@ -198,7 +198,8 @@ final class LoginEndpoints {
         String state = parameter(head, "state");
         boolean possible = LoginFlow.isState(state) && head.method() == Method.GET;
         String ticket = possible ? Cookies.value(head, logins.cookie(state)) : null;
-        if (ticket == null) {
+        // A later login may have taken the cookie's name, and still needs the cookie.
+        if (ticket == null || !logins.isOurs(state, ticket)) {
             // Not an error if the user is already logged in, e.g. after navigating back or using another tab.
             SessionToken session = isNavigation(head) ? cookies.read(head, logins.sessions()) : null;
             return session == null

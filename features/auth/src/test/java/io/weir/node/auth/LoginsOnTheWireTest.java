@@ -460,4 +460,20 @@ class LoginsOnTheWireTest {
             assertThat(session().marks()).contains("Secure");
         }
     }
+
+    @Test
+    void aTabWhoseCookieWasReplacedDoesNotEndTheLoginOfAnother() {
+        try (TestGateway gateway = gateway("")) {
+            // Logins with such long URLs have two cookie names.
+            List<String> tabs = Stream.of("/a?", "/b?", "/c?")
+                    .map(page -> browser.step(url(gateway, page + "x".repeat(500)))
+                            .headers()
+                            .firstValue("Location")
+                            .orElseThrow())
+                    .toList();
+            assertThat(browser.visit(tabs.get(0)).statusCode()).isEqualTo(403);
+            assertThat(browser.visit(tabs.get(2)).statusCode()).isEqualTo(200);
+            assertThat(backend.request().target()).startsWith("/c?");
+        }
+    }
 }
