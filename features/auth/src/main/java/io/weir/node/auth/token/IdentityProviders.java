@@ -73,6 +73,8 @@ public final class IdentityProviders {
     private final Cache<Credential.Oidc, LoginFlow> logins =
             Caffeine.newBuilder().weakValues().build();
 
+    private final Cache<String, String> renewals;
+
     private record Source(List<String> issuers, TokenKeys keys, String contentHash) {}
 
     /** Other keys need another validator, which has no tokens cached. */
@@ -97,6 +99,7 @@ public final class IdentityProviders {
         this.secrets = secrets;
         this.sealing = sealing;
         this.clock = clock;
+        this.renewals = SessionRefresh.newRenewals(clock);
         this.work = new BoundedWork(workers, SignatureProvider.MAX_THREADS, MAX_WAITING);
         this.providerCalls = new ProviderClient(calls, secrets, workers);
         this.fetches = new KeyFetches(providerCalls);
@@ -179,7 +182,8 @@ public final class IdentityProviders {
                     MAX_LOGOUT_AGE_SECONDS,
                     "");
             JwtVerifier logoutTokens = JwtVerifier.ofIssuer(source, logout, work, clock);
-            return new LoginFlow(oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, clock, deadlines);
+            return new LoginFlow(
+                    oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, renewals, clock, deadlines);
         });
     }
 

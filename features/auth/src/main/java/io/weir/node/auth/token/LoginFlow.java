@@ -1,5 +1,6 @@
 package io.weir.node.auth.token;
 
+import com.github.benmanes.caffeine.cache.Cache;
 import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
 import io.weir.node.auth.ReplayDetector;
@@ -119,6 +120,7 @@ public final class LoginFlow {
             ProviderClient calls,
             Sealer sealing,
             SessionRevoker ends,
+            Cache<String, String> renewals,
             TokenClock clock,
             NodeClock deadlines) {
         this.deadlines = deadlines;
@@ -135,6 +137,7 @@ public final class LoginFlow {
                 calls,
                 sessions,
                 source,
+                renewals,
                 session -> end(session, "identity provider"),
                 clock,
                 deadlines);

@@ -105,6 +105,7 @@ final class SessionRefresh {
             ProviderClient calls,
             Sessions sessions,
             KeySource source,
+            Cache<String, String> renewals,
             Consumer<SessionToken> ended,
             TokenClock clock,
             NodeClock deadlines) {
@@ -119,15 +120,20 @@ final class SessionRefresh {
                 .maximumSize(MAX_REMEMBERED)
                 .expireAfterWrite(Duration.ofSeconds(REMEMBERED_SECONDS))
                 .build();
-        this.renewals = Caffeine.newBuilder()
+        this.renewals = renewals;
+        this.ended = ended;
+        this.clock = clock;
+        this.quietUntil = clock.nanos();
+    }
+
+    /** One for the node, so that new cookies outlast a change of their policy. */
+    static Cache<String, String> newRenewals(TokenClock clock) {
+        return Caffeine.newBuilder()
                 .ticker(clock::nanos)
                 .maximumWeight(MAX_RENEWAL_BYTES)
                 .<String, String>weigher((generation, value) -> value.length())
                 .expireAfterWrite(RENEWAL_KEPT)
                 .build();
-        this.ended = ended;
-        this.clock = clock;
-        this.quietUntil = clock.nanos();
     }
 
     /** {@code then} is run on {@code loop}, once, never within this call. */

@@ -117,13 +117,17 @@ class RefreshedSessionsTest {
                                                     clock,
                                                     deadlines)));
                 },
-                Documents.to(backend)
-                        .route("policies: [in]")
-                        .more("policies: [{ name: in, authenticate: { any-of: [{ oidc: { issuer: \"" + issuer.issuer()
-                                + "\", client-id: \"" + TestIssuer.CLIENT + "\", client-secret: \"env:SECRET\","
-                                + " groups-claim: roles, session: { " + session + " }" + more + " } }]" + policy
-                                + " } }]")
-                        .toString());
+                document(session, more, policy));
+    }
+
+    private String document(String session, String more, String policy) {
+        return Documents.to(backend)
+                .route("policies: [in]")
+                .more("policies: [{ name: in, authenticate: { any-of: [{ oidc: { issuer: \"" + issuer.issuer()
+                        + "\", client-id: \"" + TestIssuer.CLIENT + "\", client-secret: \"env:SECRET\","
+                        + " groups-claim: roles, session: { " + session + " }" + more + " } }]" + policy
+                        + " } }]")
+                .toString();
     }
 
     private static String url(TestGateway gateway, String path) {
@@ -461,6 +465,7 @@ class RefreshedSessionsTest {
             ahead.addAndGet(130);
             groups(gateway);
             browser.replace(old.name(), old.value());
+            gateway.change(document("refresh: 2m, idle: 1h", "", ""));
             ahead.addAndGet(100);
             assertThat(status(gateway)).isEqualTo(200);
             assertThat(issuer.logins().refreshed()).isEqualTo(1);
