@@ -84,10 +84,16 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     private CompletionStage<Reply> repeated(HttpClient client, Call call, HttpRequest request) {
         CompletableFuture<Reply> reply = exchange(client, call, request, null)
                 .exceptionallyCompose(failure -> isDisconnect(Failures.unwrap(failure))
-                        ? exchange(client, call, request, null)
+                        ? exchange(client, call, overHttp1(request), null)
                         : CompletableFuture.failedStage(failure))
                 .toCompletableFuture();
         return clockOf(call).orTimeout(reply, call.timeout());
+    }
+
+    private static HttpRequest overHttp1(HttpRequest request) {
+        return HttpRequest.newBuilder(request, (name, value) -> true)
+                .version(HttpClient.Version.HTTP_1_1)
+                .build();
     }
 
     private static boolean isDisconnect(Throwable failure) {
