@@ -89,6 +89,11 @@ public interface HttpCalls {
                     method, uri, others, body, timeout, maxBytes, trust, verifies, hasConfiguredTimeout, isRepeatable);
         }
 
+        public Call withTrust(List<X509Certificate> others) {
+            return new Call(
+                    method, uri, fields, body, timeout, maxBytes, others, verifies, hasConfiguredTimeout, isRepeatable);
+        }
+
         /** Marks the timeout as one that the user has set. */
         public Call withConfiguredTimeout() {
             return new Call(method, uri, fields, body, timeout, maxBytes, trust, verifies, true, isRepeatable);

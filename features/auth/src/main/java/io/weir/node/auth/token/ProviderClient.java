@@ -65,16 +65,7 @@ final class ProviderClient {
 
     /** Returns the response whatever its status. */
     CompletionStage<HttpCalls.Reply> send(HttpCalls.Call call, Optional<SecretRef> trust) {
-        return trusted(trust)
-                .thenCompose(those -> calls.send(new HttpCalls.Call(
-                        call.method(),
-                        call.uri(),
-                        call.fields(),
-                        call.body(),
-                        call.timeout(),
-                        call.maxBytes(),
-                        those,
-                        call.verifies())));
+        return trusted(trust).thenCompose(those -> calls.send(call.withTrust(those)));
     }
 
     CompletionStage<HttpCalls.Reply> get(URI uri, Optional<SecretRef> trust) {
