@@ -103,6 +103,10 @@ public final class ParsedRequest implements RequestHead {
         over(false, false);
     }
 
+    public void setListener(String name) {
+        listener = name;
+    }
+
     /** For a repetition of {@code first}. */
     public void from(RequestHead first) {
         from(first.clientAddress(), first.listener());

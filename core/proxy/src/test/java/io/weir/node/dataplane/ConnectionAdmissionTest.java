@@ -319,6 +319,26 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
+    void aListenerKeepsItsRoutesWhileItIsRenamed() {
+        String document =
+                """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:%d" }]
+                routes:
+                  - { name: own, match: { path: /, listeners: [public] }, respond: { body: own } }
+                  - { name: others, match: { path: / }, respond: { body: others } }
+                """
+                        .formatted(gateway.address("public").getPort());
+        change(document);
+        try (WireClient kept = gateway.client()) {
+            gateway.stage(
+                            document.replace("public", "other"),
+                            () -> assertThat(kept.get("/").body()).isEqualTo("own"))
+                    .activate();
+        }
+    }
+
+    @Test
     void aTcpListenerAcceptsClientsWhileItIsRenamed() {
         String fixed = tcp("").replaceFirst(
                         "127.0.0.1:0", "127.0.0.1:" + gateway.address("public").getPort());

@@ -101,9 +101,10 @@ public final class ConnectionAdmission {
         };
     }
 
-    /** Whether the listener is removed, and no other has its name. The revision then lacks the routes and policies that were meant for it. */
-    boolean hasLostListener(Snapshot revision) {
-        return gate.nameIn(revision) == null;
+    /** Null if the listener is removed, and no other has its name. The revision then lacks the routes and policies that were meant for it. */
+    @Nullable
+    String listenerIn(Snapshot revision) {
+        return gate.nameIn(revision);
     }
 
     /** Whether the client's certificate is revoked or has expired. */

@@ -331,10 +331,7 @@ public final class Exchange {
             return;
         }
         ConnectionAdmission admission = client().admission();
-        Problem notAdmitted = admission == null ? null : admission.denial();
-        if (notAdmitted == null && admission != null && admission.hasLostListener(snapshot)) {
-            notAdmitted = DataPlaneProblems.LISTENER_REMOVED;
-        }
+        Problem notAdmitted = admission == null ? null : admit(admission);
         tellClientCertificate();
         record.routingHeaders = snapshot.routing().headers();
         HeaderTable fields = request.headers();
@@ -375,6 +372,17 @@ public final class Exchange {
             progress.accepted = true;
             runFilters();
         }
+    }
+
+    /** Returns why the connection admits no request, or null. Routes and policies know its listener by the name in their own revision. */
+    private @Nullable Problem admit(ConnectionAdmission admission) {
+        Problem denial = admission.denial();
+        String listener = admission.listenerIn(snapshot);
+        if (listener == null) {
+            return denial == null ? DataPlaneProblems.LISTENER_REMOVED : denial;
+        }
+        request.setListener(listener);
+        return denial;
     }
 
     private boolean passesListenerGuard(ListenerState.Settings terms) {
