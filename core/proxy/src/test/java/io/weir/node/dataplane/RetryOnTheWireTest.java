@@ -3,6 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.node.dataplane.decide.RetryBudget;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
@@ -11,6 +12,8 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -261,6 +264,42 @@ final class RetryOnTheWireTest {
                 client.close();
             }
             Await.until(() -> "nothing left", () -> gateway.inFlight() == 0);
+        }
+    }
+
+    @Test
+    void aRetryWhoseResponseHasBegunLeavesTheBudget() {
+        AtomicInteger asked = new AtomicInteger();
+        List<WireClient> streams = new ArrayList<>();
+        try (TestBackend backend = TestBackend.answering(request -> asked.getAndIncrement() % 2 == 0
+                        ? BUSY
+                        : "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: 1\n\n");
+                TestGateway gateway = TestGateway.single(Documents.to(backend)
+                        .upstream("retry: { on: [503], same-endpoint: true, backoff: 1ms }")
+                        .toString())) {
+            for (int i = 0; i <= RetryBudget.MIN_RETRIES; i++) {
+                streams.add(gateway.client().send(request("GET", "")));
+                assertThat(streams.get(i).head().status()).isEqualTo(200);
+            }
+        } finally {
+            streams.forEach(WireClient::close);
+        }
+    }
+
+    @Test
+    void refusedConnectionsToTheOnlyEndpointUseNoBudget() {
+        int count = 12;
+        List<WireClient> clients = new ArrayList<>();
+        try (TestGateway gateway = TestGateway.single(Documents.toAddresses("127.0.0.1:1")
+                .upstream("retry: { attempts: 1, backoff: 400ms }")
+                .toString())) {
+            for (int i = 0; i < count; i++) {
+                clients.add(gateway.client().send(request("GET", "")));
+            }
+            Await.until(() -> "all have ended", () -> gateway.ended().size() == count);
+            assertThat(gateway.ended()).allMatch(ended -> ended.retries() == 1);
+        } finally {
+            clients.forEach(WireClient::close);
         }
     }
 

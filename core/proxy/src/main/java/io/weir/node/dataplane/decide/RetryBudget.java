@@ -11,7 +11,7 @@ public final class RetryBudget {
     private int running;
 
     /**
-     * Reserves one retry. Call {@link #release} when the attempt ends, with any outcome.
+     * Reserves one retry. Call {@link #release} when the attempt fails or its response begins.
      *
      * @param budgetPercent 0 to 100
      * @param active this upstream's exchanges on this loop, including retries

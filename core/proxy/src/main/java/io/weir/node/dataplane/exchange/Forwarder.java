@@ -557,6 +557,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             exchange.releaseRevision();
         }
         answered();
+        attempts.releaseBudget();
         if (relay.sendHead(head, framing, in, start, length, ended)) {
             afterPart(ended);
         } else {

@@ -234,7 +234,7 @@ final class RetryState {
                         && (failure == UpstreamFailure.RESET
                                 || failure == UpstreamFailure.TIMEOUT && rules().perTryNanos > 0);
         return passing
-                && takesBudget()
+                && (failure == UpstreamFailure.CONNECT || takesBudget())
                 && startOver() != null; // picked again after the delay, when the name may have moved
     }
 
@@ -310,7 +310,8 @@ final class RetryState {
         return onBudget;
     }
 
-    private void releaseBudget() {
+    /** A retry ends with its response head. The body may be a stream that stays open for hours. */
+    void releaseBudget() {
         if (onBudget) {
             onBudget = false;
             upstreamState().budget.release();
