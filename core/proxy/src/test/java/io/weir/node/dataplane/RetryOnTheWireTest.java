@@ -14,6 +14,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -223,6 +224,34 @@ final class RetryOnTheWireTest {
                 assertThat(client.get("/").body()).isEqualTo("" + i);
             }
             assertThat(gateway.inFlight()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "6"})
+    void aRetryGetsANewConnectionIfAllKeptOnesHaveDied(String maxConnections) {
+        int count = 6;
+        CompletableFuture<Void> allOpen = new CompletableFuture<>();
+        List<WireClient> clients = new ArrayList<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    allOpen.join();
+                    connection.write(TestBackend.ok("ok")).request();
+                    connection.reset();
+                });
+                TestGateway gateway = TestGateway.single(Documents.to(backend)
+                        .upstream("limits: { connections: " + maxConnections + " }")
+                        .toString())) {
+            for (int i = 0; i < count; i++) {
+                clients.add(gateway.client().send(request("GET", "")));
+            }
+            Await.until(() -> "all are open", () -> backend.requests().size() == count);
+            allOpen.complete(null);
+            clients.forEach(WireClient::answer);
+            assertThat(clients.get(0).get("/").body()).isEqualTo("ok");
+        } finally {
+            allOpen.complete(null);
+            clients.forEach(WireClient::close);
         }
     }
 

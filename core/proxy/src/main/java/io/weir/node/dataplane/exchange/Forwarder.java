@@ -274,6 +274,11 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     }
 
     @Override
+    public boolean needsNewConnection() {
+        return attempts.hasLostReusedConnection();
+    }
+
+    @Override
     public boolean needsHttp1() {
         return needsHttp1;
     }

@@ -44,6 +44,7 @@ final class RetryState {
     private boolean onBudget;
     private boolean sent;
     private boolean reused;
+    private boolean lostReused;
 
     RetryState(Exchange exchange, LoopContext loop) {
         this.exchange = exchange;
@@ -65,6 +66,7 @@ final class RetryState {
         onBudget = false;
         sent = false;
         reused = false;
+        lostReused = false;
     }
 
     void begin(UpstreamState entered) {
@@ -247,6 +249,12 @@ final class RetryState {
 
     void remember(UpstreamFailure failure) {
         lastFailure = failure;
+        lostReused |= failure == UpstreamFailure.RESET && reused;
+    }
+
+    /** A firewall that forgets connections, or a host that restarts, drops all idle connections without notice. */
+    boolean hasLostReusedConnection() {
+        return lostReused;
     }
 
     /** Whether to retry instead of forwarding this response. */

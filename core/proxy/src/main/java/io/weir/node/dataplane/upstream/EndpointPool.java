@@ -70,6 +70,10 @@ final class EndpointPool {
         }
         updateTls();
         Http1UpstreamConnection connection = taker.isRepeatable() ? idle.take() : takeSafe();
+        if (connection != null && taker.needsNewConnection()) {
+            connection.close(); // a new one takes its place
+            connection = null;
+        }
         Http2UpstreamConnection roomy = connection == null ? shared.withRoom() : null;
         if (connection != null) {
             taker.onConnection(connection);

@@ -181,6 +181,11 @@ public final class UpstreamPools {
             return true;
         }
 
+        /** Whether it has just lost a reused connection, so that the other idle HTTP/1.1 connections may be dead too. */
+        default boolean needsNewConnection() {
+            return false;
+        }
+
         /** Whether an endpoint with {@code protocol: auto} must not choose HTTP/2 for it. It must not change while it waits. */
         default boolean needsHttp1() {
             return false;
