@@ -87,6 +87,26 @@ final class Http2RefusalsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"attempts: 0", "on: [503]"})
+    void missingTheOrderlyEndOfAConnectionIsNoAttempt(String retry) {
+        FrameBackend frames = FrameBackend.answering(request -> {
+            if (request.stream() <= 3) {
+                request.say("ok");
+            } else {
+                request.wire().goAway(3, 0);
+            }
+        });
+        try (TestBackend backend = TestBackend.playing(frames::play);
+                TestGateway gateway = gateway(", retry: { " + retry + " }", backend);
+                WireClient client = gateway.client()) {
+            for (int i = 0; i < 6; i++) {
+                assertThat(client.send(post("/", "hello")).answer().status()).isEqualTo(200);
+            }
+            assertThat(backend.accepted()).isGreaterThan(1);
+        }
+    }
+
     @Test
     void whoIsRefusedEverywhereIsToldSo() {
         FrameBackend refusing =

@@ -709,6 +709,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     @Override
     public void onFailure(UpstreamFailure failure) {
+        if (connection != null && connection.cameTooLate()) {
+            attempts.cameTooLate();
+        }
         connection = null;
         endTranslation();
         if (exchange.call.deadline() <= System.nanoTime()) {

@@ -24,6 +24,9 @@ final class RetryState {
     /** A backend often closes several idle connections at once. */
     private static final int MAX_STALE_REPEATS = 2;
 
+    /** Under load, a request may miss the end of several connections in a row. */
+    private static final int MAX_LATE_REPEATS = 10;
+
     private final Exchange exchange;
     private final LoopContext loop;
     private @Nullable UpstreamState upstreamState;
@@ -39,6 +42,10 @@ final class RetryState {
     /** Stale connections after which the endpoint of the session was tried again. */
     private int staleRepeats;
 
+    /** Attempts that were repeated because the endpoint had ended their connection in order. */
+    private int lateRepeats;
+
+    private boolean late;
     private int backoffs;
     private boolean backsOff;
     private boolean onBudget;
@@ -61,6 +68,8 @@ final class RetryState {
         rules = null;
         otherAddresses = 0;
         staleRepeats = 0;
+        lateRepeats = 0;
+        late = false;
         backoffs = 0;
         backsOff = false;
         onBudget = false;
@@ -92,6 +101,7 @@ final class RetryState {
     EndpointPlan next() {
         EndpointPlan known = next;
         next = null;
+        late = false;
         sent = false;
         reused = false;
         return known == null ? pick(rules().plan) : known;
@@ -128,6 +138,23 @@ final class RetryState {
         backsOff = false;
         next = endpoint;
         return true;
+    }
+
+    void cameTooLate() {
+        late = true;
+    }
+
+    /** Servers end a connection after a number of requests. That is no failure, so the settings for retries do not apply. */
+    private boolean repeatsLateAttempt(EndpointPlan endpoint) {
+        if (!late || lateRepeats == MAX_LATE_REPEATS) {
+            return false;
+        }
+        lateRepeats++;
+        failures--;
+        excluded &= ~rules().plan.bit(endpoint);
+        backsOff = false;
+        next = pick(rules().plan);
+        return next != null;
     }
 
     /** An endpoint for an attempt beside the one at {@code slow}: another of the same tier, or the upstream's only one. */
@@ -173,6 +200,9 @@ final class RetryState {
 
     /** Whether to retry after this failure. */
     boolean shouldRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
+        if (failure == UpstreamFailure.REFUSED && replayable && repeatsLateAttempt(endpoint)) {
+            return true;
+        }
         boolean unreachable = failure == UpstreamFailure.CONNECT || failure == UpstreamFailure.CONNECT_TIMEOUT;
         boolean otherAddress = RetryRules.triesOtherAddress(endpoint.origin().addresses(), otherAddresses);
         if (unreachable && replayable && (otherAddress || failure == UpstreamFailure.CONNECT && hasBackup(endpoint))) {
@@ -295,7 +325,7 @@ final class RetryState {
 
     /** Without another endpoint a retry is pointless, and the upstream's response is better than none. */
     private boolean findsAnother() {
-        backsOff = exchange.record.retries > otherAddresses + staleRepeats;
+        backsOff = exchange.record.retries > otherAddresses + staleRepeats + lateRepeats;
         next = pick(rules().plan);
         return next != null;
     }

@@ -62,6 +62,12 @@ final class Http2UpstreamStream implements UpstreamStream {
     }
 
     @Override
+    public boolean cameTooLate() {
+        Http2Stream known = stream;
+        return known != null && connection.isUnseen(known.id()) && !connection.isUnseen(1);
+    }
+
+    @Override
     public void begin(ResponseSink newSink, boolean isHead) {
         sink = newSink;
         headRequest = isHead;

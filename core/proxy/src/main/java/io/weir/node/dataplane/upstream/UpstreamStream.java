@@ -18,6 +18,11 @@ public interface UpstreamStream {
     /** Whether the connection is reused, and so may have been closed by the peer. */
     boolean isReused();
 
+    /** Whether the endpoint accepted earlier requests on this connection, and then ended it before this one. */
+    default boolean cameTooLate() {
+        return false;
+    }
+
     /** Starts the exchange. A response to HEAD has no body. */
     void begin(ResponseSink sink, boolean isHead);
 
