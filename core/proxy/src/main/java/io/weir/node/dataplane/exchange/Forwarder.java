@@ -450,6 +450,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             if (hedge != null && !bound && upload.isReplayable()) {
                 hedge.onSent(now);
             }
+        } else if (exchange.phase() == Phase.RESPOND) {
+            deadlines.set(System.nanoTime() + idleTimeout(canReadMore()));
         }
     }
 
