@@ -142,6 +142,10 @@ final class Http2BackendsTest {
                 wire.headers(stream, false, ":status", "200")
                         .data(stream, false, "hello")
                         .headers(stream, true, "x-sum", "7", "grpc-status", "0");
+            case "/metadata" ->
+                wire.headers(stream, false, ":status", "200")
+                        .data(stream, false, "hello")
+                        .headers(stream, true, "x-request-id", "1", "grpc-status", "0", "authorization", "a", "host", "b");
             case "/no-trailers" ->
                 wire.headers(stream, false, ":status", "200")
                         .data(stream, false, "hello")
@@ -177,6 +181,7 @@ final class Http2BackendsTest {
         GET,  /none,        200, '',    chunked, -,                       a head is all
         GET,  /end,         200, '',    chunked, -,                       and then its end
         GET,  /trailers,    200, hello, chunked, 'x-sum: 7|grpc-status: 0', trailers
+        GET,  /metadata,    200, hello, chunked, 'grpc-status: 0',        fields that cannot be trailers are omitted
         GET,  /no-trailers, 200, hello, chunked, -,                       an empty list of them
         GET,  /204,         204, '',    -,       -,                       no content
         GET,  /204-end,     204, '',    -,       -,                       no content and its end

@@ -13,6 +13,7 @@ import io.weir.protocol.http.TrailerLine;
 import io.weir.protocol.http.WebSocketHandshake;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -280,6 +281,31 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         byte[] all = new byte[lines.length()];
         System.arraycopy(lines.bytes(), 0, all, 0, all.length);
         return all.length == 0 ? NOTHING : all;
+    }
+
+    /**
+     * As {@link #trailers}, but omits the fields that are not allowed, unless they concern the framing. gRPC servers put any
+     * metadata there, and the status must still arrive.
+     */
+    public byte @Nullable [] responseTrailers() {
+        byte[] all = trailers();
+        if (all != null || fault != null || contentLength != null || lines.length() > MAX_TRAILERS) {
+            return all;
+        }
+        byte[] bytes = lines.bytes();
+        byte[] kept = new byte[lines.length()];
+        int length = 0;
+        int start = 0;
+        for (int i = 0; i < lines.length(); i++) {
+            if (bytes[i] == '\n') {
+                if (TrailerLine.isAllowed(bytes, start, i - 1)) {
+                    System.arraycopy(bytes, start, kept, length, i + 1 - start);
+                    length += i + 1 - start;
+                }
+                start = i + 1;
+            }
+        }
+        return Arrays.copyOf(kept, length);
     }
 
     private boolean allAreTrailers() {

@@ -208,7 +208,7 @@ final class Http2UpstreamStream implements UpstreamStream {
         if (tunnel) {
             malformed(); // RFC 9113 §8.5
         } else if (headRead) {
-            takeTrailers(scratch.reader.trailers(), whose);
+            takeTrailers(scratch.reader.responseTrailers(), whose);
         } else if (scratch.readFields() && (scratch.head.status() >= 200 || !ended)) {
             byte[] proof = accept;
             if (proof != null && !ended && scratch.head.status() / 100 == 2) {
