@@ -145,7 +145,17 @@ final class Http2BackendsTest {
             case "/metadata" ->
                 wire.headers(stream, false, ":status", "200")
                         .data(stream, false, "hello")
-                        .headers(stream, true, "x-request-id", "1", "grpc-status", "0", "authorization", "a", "host", "b");
+                        .headers(
+                                stream,
+                                true,
+                                "x-request-id",
+                                "1",
+                                "grpc-status",
+                                "0",
+                                "authorization",
+                                "a",
+                                "host",
+                                "b");
             case "/no-trailers" ->
                 wire.headers(stream, false, ":status", "200")
                         .data(stream, false, "hello")

@@ -17,10 +17,17 @@ import org.jspecify.annotations.Nullable;
  * @param code null if there is no status
  * @param details a {@code google.rpc.Status}; empty if absent
  * @param status the status header lines, with CRLF and lower-case names
+ * @param encodings the header lines about the compression of messages
  * @param others all other end-to-end header lines
  */
 record CallMetadata(
-        String type, @Nullable GrpcCode code, String message, byte[] details, String status, String others) {
+        String type,
+        @Nullable GrpcCode code,
+        String message,
+        byte[] details,
+        String status,
+        String encodings,
+        String others) {
     private static final byte[] NOTHING = {};
 
     /** Whether this is a gRPC response. */
@@ -60,6 +67,7 @@ record CallMetadata(
 
     private static final class Reading {
         private final StringBuilder status = new StringBuilder();
+        private final StringBuilder encodings = new StringBuilder();
         private final StringBuilder others = new StringBuilder();
         private String type = "";
         private @Nullable GrpcCode code;
@@ -76,8 +84,10 @@ record CallMetadata(
                 }
                 case "grpc-message" -> message = GrpcMessage.decode(value);
                 case "grpc-status-details-bin" -> details = decoded(value);
-                // The upstream call's encoding is irrelevant to the client.
-                case "grpc-encoding", "grpc-accept-encoding", "content-encoding", "trailer" -> {}
+                case "grpc-encoding", "grpc-accept-encoding" ->
+                    encodings.append(lower).append(": ").append(value).append("\r\n");
+                // The upstream body's encoding is irrelevant to the client.
+                case "content-encoding", "trailer" -> {}
                 default -> others.append(name).append(": ").append(value).append("\r\n");
             }
             if (lower.startsWith("grpc-status") || lower.equals("grpc-message")) {
@@ -95,7 +105,8 @@ record CallMetadata(
         }
 
         CallMetadata fields() {
-            return new CallMetadata(type, code, message, details, status.toString(), others.toString());
+            return new CallMetadata(
+                    type, code, message, details, status.toString(), encodings.toString(), others.toString());
         }
     }
 }

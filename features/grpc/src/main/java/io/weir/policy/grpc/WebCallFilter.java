@@ -4,6 +4,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.grpc.GrpcCode;
+import io.weir.protocol.grpc.GrpcFrameScanner;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.grpc.GrpcWebForm;
 import io.weir.protocol.http.HeaderName;
@@ -48,6 +49,7 @@ public final class WebCallFilter implements Filter {
         private static final int OK = 200;
 
         private final GrpcWebForm form;
+        private final GrpcFrameScanner frames = new GrpcFrameScanner();
 
         WebResponse(GrpcWebForm form) {
             this.form = form;
@@ -57,7 +59,7 @@ public final class WebCallFilter implements Filter {
         public void onHead(ParsedResponse response, Response to) {
             CallMetadata head = CallMetadata.of(response);
             boolean good = response.status() == OK && head.isGrpc();
-            String others = good ? head.others() : "";
+            String others = good ? head.encodings() + head.others() : "";
             to.head(
                     OK,
                     ("Content-Type: " + form.contentType() + "\r\n" + others).getBytes(StandardCharsets.ISO_8859_1));
@@ -67,17 +69,22 @@ public final class WebCallFilter implements Filter {
                         GrpcMessage.lines(code, "The upstream response is not gRPC: HTTP status " + response.status()),
                         to);
             } else if (head.code() != null) {
-                finish(head.status(), to);
+                finish(head.status() + lower(head.others()), to);
             }
         }
 
         @Override
         public void onData(byte[] data, Response to) {
+            frames.follow(data);
             to.body(form.part(data));
         }
 
         @Override
         public void onEnd(byte[] trailers, Response to) {
+            if (!frames.atBoundary()) {
+                to.abort(); // the client would take the trailers for the rest of the message
+                return;
+            }
             CallMetadata fields = CallMetadata.of(trailers);
             String status = fields.code() == null
                     ? GrpcMessage.lines(GrpcCode.UNKNOWN, "The upstream sent no gRPC status")

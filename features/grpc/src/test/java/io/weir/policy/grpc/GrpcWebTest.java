@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.CallBackend;
 import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.NoLeaks;
+import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -160,6 +162,24 @@ final class GrpcWebTest {
         assertThat(call(gateway, "GetBook", "{}", BINARY, "grpc-timeout: soon\r\n")
                         .trailers())
                 .startsWith("grpc-status: 3\r\n");
+    }
+
+    @Test
+    void aCallThatTheGatewayEndsKeepsItsConnectionUnlessAMessageIsIncomplete() {
+        FrameBackend failing = FrameBackend.answering(request -> request.wire()
+                .headers(request.stream(), false, ":status", "200", "content-type", "application/grpc")
+                .data(request.stream(), false, request.path().equals("/whole") ? "\0\0\0\0\2ab" : "\0\0\0\0\2a")
+                .reset(request.stream(), 2));
+        String rest = " HTTP/1.1\r\nHost: a\r\nContent-Type: " + BINARY + "\r\nContent-Length: 5\r\n\r\n\0\0\0\0\0";
+        try (TestBackend played = TestBackend.playing(failing::play);
+                TestGateway own = TestGateway.start(document("[web]", played.address()));
+                WireClient client = own.client()) {
+            for (int i = 0; i < 2; i++) {
+                assertThat(reply(client.send("POST /whole" + rest).answer()).trailers())
+                        .startsWith("grpc-status: 14\r\n");
+            }
+            assertThat(client.send("POST /part" + rest).toTheEnd()).doesNotContain("grpc-status");
+        }
     }
 
     @Test

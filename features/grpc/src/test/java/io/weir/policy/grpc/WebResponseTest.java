@@ -49,7 +49,7 @@ final class WebResponseTest {
     @Test
     void aCodeInTheHeadIsAFrameAsWell() {
         answer(false).onHead(Collected.head(200, GRPC, "grpc-status: 5", "grpc-message: no", "x-a: 1"), collected);
-        assertThat(trailersOf(collected.bytes(), 0)).isEqualTo("grpc-status: 5\r\ngrpc-message: no\r\n");
+        assertThat(trailersOf(collected.bytes(), 0)).isEqualTo("grpc-status: 5\r\ngrpc-message: no\r\nx-a: 1\r\n");
         assertThat(collected.lines()).contains("x-a: 1").doesNotContain("grpc-status");
         assertThat(collected.isOver()).isTrue();
     }
@@ -60,6 +60,25 @@ final class WebResponseTest {
         answer(false).onHead(Collected.head(status, "content-type: text/html", "x-a: 1"), collected);
         assertThat(collected.status()).isEqualTo(200);
         assertThat(trailersOf(collected.bytes(), 0)).startsWith("grpc-status: " + code + "\r\n");
+    }
+
+    @Test
+    void compressedMessagesKeepTheNameOfTheirEncoding() {
+        answer(false).onHead(Collected.head(200, GRPC, "grpc-encoding: gzip", "grpc-accept-encoding: gzip"), collected);
+        assertThat(collected.lines()).contains("grpc-encoding: gzip\r\n", "grpc-accept-encoding: gzip\r\n");
+    }
+
+    @ParameterizedTest(name = "after {0} bytes")
+    @CsvSource({"1, true", "4, true", "5, true", "304, true", "305, false", "306, true", "610, false"})
+    void trailersNeverInterruptAMessage(int sent, boolean cut) {
+        WebResponse response = answer(false);
+        response.onHead(Collected.head(200, GRPC), collected);
+        byte[] frame = GrpcFrames.frame(0, new byte[300]);
+        for (int i = 0; i < sent; i++) {
+            response.onData(new byte[] {frame[i % frame.length]}, collected);
+        }
+        response.onEnd(Collected.trailers("grpc-status: 4"), collected);
+        assertThat(collected.isCut()).isEqualTo(cut);
     }
 
     @Test
@@ -77,10 +96,11 @@ final class WebResponseTest {
         response.onData(new byte[] {0}, collected);
         response.onData(new byte[] {0, 0}, collected);
         assertThat(collected.text()).isEqualTo("AA==AAA=");
+        response.onData(new byte[] {0, 0}, collected);
         response.onEnd(Collected.trailers("grpc-status: 0"), collected);
         byte[] decoded = Objects.requireNonNull(WebBodyFilter.decodeText(collected.bytes()));
         assertThat(decoded).startsWith(0, 0, 0);
-        assertThat(trailersOf(decoded, 3)).isEqualTo("grpc-status: 0\r\n");
+        assertThat(trailersOf(decoded, 5)).isEqualTo("grpc-status: 0\r\n");
     }
 
     @Test

@@ -727,7 +727,7 @@ public final class Exchange {
         record.resetBy(ExchangeRecord.Reset.GATEWAY);
         if (call.isResponding() && client().isWritable()) {
             call.end(client(), code, message);
-            end(false, !body.ended());
+            end(keepAlive(), !body.ended());
         } else {
             client().abort();
         }

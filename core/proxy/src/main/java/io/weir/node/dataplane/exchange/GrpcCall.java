@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.grpc.GrpcCode;
+import io.weir.protocol.grpc.GrpcFrameScanner;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.grpc.GrpcTimeout;
 import io.weir.protocol.grpc.GrpcWebForm;
@@ -39,6 +40,7 @@ final class GrpcCall {
     private @Nullable GrpcCode code;
     private @Nullable GrpcCode localCode;
     private @Nullable GrpcWebForm web;
+    private @Nullable GrpcFrameScanner webFrames;
 
     void clear() {
         active = false;
@@ -50,6 +52,7 @@ final class GrpcCall {
         code = null;
         localCode = null;
         web = null;
+        webFrames = null;
     }
 
     /** Inspects a request whose protocol can carry gRPC. Returns the problem, or null. */
@@ -124,9 +127,16 @@ final class GrpcCall {
         return active || transcoded;
     }
 
-    /** Whether the upstream response has started, so that trailers can end it. */
+    /** Whether the upstream response has started, so that trailers can end it. Those of gRPC-Web cannot interrupt a message. */
     boolean isResponding() {
-        return active && responding;
+        return active && responding && (webFrames == null || webFrames.atBoundary());
+    }
+
+    /** Inspects the next part of an upstream body that is translated. */
+    void onResponseData(byte[] data) {
+        if (webFrames != null) {
+            webFrames.follow(data);
+        }
     }
 
     /** The client's deadline as a {@link System#nanoTime} value; {@code Long.MAX_VALUE} if none. */
@@ -155,6 +165,7 @@ final class GrpcCall {
         }
         code = null; // this and the next may be from an earlier attempt
         responding = false;
+        webFrames = web == null ? null : new GrpcFrameScanner();
         HeaderTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             byte[] buffer = head.buffer();

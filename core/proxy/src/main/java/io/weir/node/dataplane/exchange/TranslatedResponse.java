@@ -136,6 +136,7 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
         if (length > 0) {
             byte[] data = BodyReader.copyData(chunks, in, start, length);
             if (data.length > 0) {
+                exchange.call.onResponseData(data);
                 chain.feed(data);
             }
         }

@@ -12,8 +12,8 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.TrailerLine;
 import io.weir.protocol.http.WebSocketHandshake;
 import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
