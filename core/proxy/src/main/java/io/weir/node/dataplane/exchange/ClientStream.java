@@ -52,6 +52,12 @@ public interface ClientStream {
     /** Whether more response data can be written. {@link Exchange#onClientWritable} signals when it can again. */
     boolean isWritable();
 
+    /** A measure of the response data that waits, which falls as the client reads; 0 if unknown. */
+    default long unsentBytes() {
+        Channel own = framesBodies() ? null : channel();
+        return own == null ? 0 : own.bytesBeforeWritable();
+    }
+
     /** Sends 100 Continue. */
     void sendContinue();
 

@@ -69,6 +69,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     /** An endpoint that offers both protocols has no WebSockets over HTTP/2. */
     private boolean needsHttp1;
 
+    /** What was waiting for the client when the response last moved. */
+    private long unsentBytes;
+
     private @Nullable WebSocketTunnel tunnel;
 
     Forwarder(Exchange exchange, LoopExchanges traffic) {
@@ -90,6 +93,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         endTranslation();
         tunnel = null;
         needsHttp1 = false;
+        unsentBytes = 0;
         ticket++;
         deadlines.clear();
         relay.clear();
@@ -674,8 +678,16 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             }
             long now = System.nanoTime();
             relay.awaitBackendSince(takesMore ? now : 0);
+            unsentBytes = takesMore ? 0 : exchange.client().unsentBytes();
             deadlines.set(now + idleTimeout(takesMore));
         }
+    }
+
+    /** An HTTP/2 endpoint may send a window of megabytes at once, which a slow client needs longer than its timeout to read. */
+    private boolean isClientStillReading() {
+        long before = unsentBytes;
+        unsentBytes = exchange.client().isWritable() ? 0 : exchange.client().unsentBytes();
+        return unsentBytes > 0 && unsentBytes < before;
     }
 
     private void onResponseComplete() {
@@ -784,7 +796,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     void onDeadline() {
         UpstreamStream taken = connection;
-        if (exchange.phase() == Phase.RESPOND) {
+        if (exchange.phase() == Phase.RESPOND && !deadlines.isTotalOver() && isClientStillReading()) {
+            deadlines.set(System.nanoTime() + idleTimeout(false));
+        } else if (exchange.phase() == Phase.RESPOND) {
             abandon();
             boolean total = deadlines.isTotalOver();
             exchange.record.resetBy(

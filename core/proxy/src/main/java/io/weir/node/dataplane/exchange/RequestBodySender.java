@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * confined to its loop.
  */
 final class RequestBodySender implements TranslatedRequestBody.Sink {
+    /** A stream's window may hold megabytes. The timeouts see an endpoint's progress only between two parts. */
+    private static final int MAX_PART = 256 * 1024;
+
     private final Exchange exchange;
     private final Forwarder forwarding;
     private final ReplayBuffer replay = new ReplayBuffer();
@@ -186,7 +189,12 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         boolean inChunks = translation != null && body.framing() == BodyReader.Framing.CHUNKED;
         ByteBuf plain = inChunks ? Unpooled.buffer(in.readableBytes()) : null;
         int start = in.readerIndex();
+        int end = in.writerIndex();
+        if (end - start > MAX_PART && exchange.client().framesBodies()) {
+            in.writerIndex(start + MAX_PART); // the stream offers the rest again
+        }
         body.read(in, plain);
+        in.writerIndex(end);
         if (body.isMalformed() || body.data() > exchange.held.maxBytes()) {
             forwarding.rejectBody(body.isMalformed() ? DataPlaneProblems.BAD_BODY : DataPlaneProblems.BODY_TOO_LARGE);
             return;

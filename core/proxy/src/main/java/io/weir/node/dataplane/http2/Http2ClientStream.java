@@ -184,6 +184,11 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         return out.hasRoom();
     }
 
+    @Override
+    public long unsentBytes() {
+        return out.waiting();
+    }
+
     private void hasRoomAgain() {
         Exchange current = exchange;
         if (current != null) {

@@ -51,6 +51,10 @@ final class OutboundQueue {
         this.onRoom = onRoom;
     }
 
+    long waiting() {
+        return waiting;
+    }
+
     boolean isEmpty() {
         return waiting == 0;
     }
