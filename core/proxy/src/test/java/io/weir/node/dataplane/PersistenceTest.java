@@ -12,6 +12,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Connections that carry one exchange after the other, on every transport. */
@@ -92,6 +93,27 @@ final class PersistenceTest {
             assertThat(response.field("Connection")).contains("close");
             assertThat(client.isAtItsEnd()).isTrue();
             assertThat(backend.request().field("Via")).contains("1.0 weir");
+        }
+    }
+
+    @Test
+    void aRequestWithoutAHostGetsThatOfTheEndpoint() {
+        try (TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
+                WireClient client = gateway.client()) {
+            client.send("OPTIONS / HTTP/1.0\r\n\r\n").answer();
+            assertThat(backend.request().field("Host")).contains(backend.address());
+        }
+    }
+
+    @Test
+    void aResponseWithoutContentLosesItsLength() {
+        try (TestBackend careless =
+                        TestBackend.answering(request -> "HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\n");
+                TestGateway gateway = TestGateway.start(Documents.to(careless).toString());
+                WireClient client = gateway.client()) {
+            WireMessage response = client.get("/");
+            assertThat(response.status()).isEqualTo(204);
+            assertThat(response.field("Content-Length")).isEmpty();
         }
     }
 

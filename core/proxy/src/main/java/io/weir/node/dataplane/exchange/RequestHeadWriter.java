@@ -61,7 +61,8 @@ final class RequestHeadWriter {
         out.add(VERSION).add(HOST);
         if (ofRoute && preparedRoute.host != null) {
             out.add(preparedRoute.host).line();
-        } else if (endpoint.replacesHost()) {
+        } else if (endpoint.replacesHost() || request.authorityStart() == request.authorityEnd()) {
+            // HTTP/1.0 needs no Host, and servers such as nginx reject an empty one.
             out.add(endpoint.authority()).line();
         } else {
             out.add(buffer, request.authorityStart(), request.authorityEnd()).line();
