@@ -338,7 +338,7 @@ public final class RequestParser {
         private static int name(byte[] buffer, int start, int end) {
             int i = start;
             while (i < end && buffer[i] != ':') {
-                if (!Octets.isHost(buffer[i])) {
+                if (!Octets.isHost(buffer[i]) || buffer[i] == '.' && i > start && buffer[i - 1] == '.') {
                     return BAD;
                 }
                 buffer[i] = Octets.lower(buffer[i]);

@@ -97,6 +97,8 @@ final class RequestHeadFaultsTest {
         return Stream.of(
                 arguments("GET / HTTP/1.1\r\n\r\n", BAD_HOST, "none"),
                 arguments("GET / HTTP/1.1\r\nHost: .\r\n\r\n", BAD_HOST, "nothing but a dot"),
+                arguments("GET / HTTP/1.1\r\nHost: a..\r\n\r\n", BAD_HOST, "two dots at the end"),
+                arguments("GET / HTTP/1.1\r\nHost: a..b\r\n\r\n", BAD_HOST, "an empty label"),
                 arguments("GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", BAD_HOST, "two"),
                 arguments("GET / HTTP/1.1\r\nHost: a\r\nhOST: a\r\n\r\n", BAD_HOST, "the same twice"),
                 arguments("GET / HTTP/1.0\r\nHost: a\r\nHost: b\r\n\r\n", BAD_HOST, "two, even with HTTP/1.0"),
