@@ -62,7 +62,9 @@ final class LocationsTest {
             /ver/v2/orders    | https://a:1/shop/7#x         | https://a:1/ver/7#x         | the client's name of this host
             /ver/v2/orders    | http://BACKEND/shop/7        | /ver/7                      | where the client cannot go
             /ver/v2/orders    | https://pay.example/shop/7   | https://pay.example/shop/7  | elsewhere
-            /ver/v2/orders    | //a/shop/7                   | //a/shop/7                  | who knows
+            /ver/v2/orders    | //a/shop/7                   | //a/shop/7                  | another port, without a scheme
+            /ver/v2/orders    | //a:1/shop/7                 | //a:1/ver/7                 | this host, without a scheme
+            /ver/v2/orders    | //BACKEND/shop/7             | /ver/7                      | the backend, without a scheme
             /policy/x         | /shop/7                      | /policy/7                   | with a policy that sees answers
             /told/x           | /shop/7                      | /shop/told                  | what a policy says is said
             /strip/items      | /items/7                     | /strip/items/7              | a prefix that was cut off
@@ -112,6 +114,10 @@ final class LocationsTest {
     /ver/a | Link | </shop/2?a,b>; title="</shop>", </shop/9> | </ver/2?a,b>; title="</shop>", </ver/9>
     /api/v1/a | Link | </shop/v2/baskets/7>; rel=next, <http://o/x> | </api/v1/cart/7>; rel=next, <http://o/x>
     /ver/a | Refresh | 5; URL=/shop/7 | 5; URL=/ver/7
+    /ver/a | Refresh | 0;/shop/7 | 0;/ver/7
+    /ver/a | Refresh | 0; url="/shop" | 0; url="/ver"
+    /ver/a | Refresh | 0; url=/shop/o'neill | 0; url=/ver/o'neill
+    /ver/a | Set-Cookie | s=1;\tPath=/shop | s=1;\tPath=/ver
     /ver/a | Set-Cookie | path=/shop; path=/shop/cart; Secure | path=/shop; path=/ver/cart; Secure
     /ver/a | Set-Cookie | s=1; Path=/; Domain=127.0.0.1 | s=1; Path=/
     /strip/a | Set-Cookie | s=1; Path=/; Domain=a | s=1; Path=/strip; Domain=a

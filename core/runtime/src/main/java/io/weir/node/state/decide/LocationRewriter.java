@@ -8,6 +8,7 @@ import java.net.URL;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -24,10 +25,13 @@ public final class LocationRewriter {
     public static final List<String> HEADERS = List.of("location", "content-location", "link", "refresh", "set-cookie");
 
     /** Groups: scheme, authority, path, query and fragment. Relative references need no mapping and do not match. */
-    private static final Pattern URL = Pattern.compile("(?is)(?:(https?)://([^/?#]+)|(?=/(?!/)))([^?#]*)(.*)");
+    private static final Pattern URL = Pattern.compile("(?is)(?:(?:(https?):)?//([^/?#]+)|(?=/(?!/)))([^?#]*)(.*)");
 
-    private static final Pattern REFRESH = Pattern.compile("(?i)([\\d.]+ *[;,] *url *= *['\"]?)([^'\"]*)(['\"]?)");
-    private static final Pattern COOKIE_SCOPE = Pattern.compile("(?i)(; *(path|domain) *= *)([^;]*)");
+    /** Groups: what precedes the URL, the URL, and a closing quote. Browsers do not require {@code url=}. */
+    private static final Pattern REFRESH =
+            Pattern.compile("(?i)([\\d.]+[ \\t;,]+(?:url\\s*=\\s*)?['\"]?)(.*?)(['\"]?)");
+
+    private static final Pattern COOKIE_SCOPE = Pattern.compile("(?i)(;\\s*(path|domain)\\s*=\\s*)([^;]*)");
     private static final Pattern PORT = Pattern.compile(":\\d*$");
 
     /** A route's expression that amounts to a prefix; the groups are that prefix and a group before the rest. */
@@ -149,10 +153,10 @@ public final class LocationRewriter {
             return address;
         }
         String target = absolute(paths.apply(url.group(3))) + url.group(4);
-        String scheme = url.group(1);
-        if (scheme == null) {
+        if (url.group(2) == null) {
             return target;
         }
+        String scheme = Objects.requireNonNullElse(url.group(1), origins.secure ? "https" : "http");
         String authority = withPort(url.group(2), scheme);
         if (authority.equalsIgnoreCase(withPort(origins.host, scheme))) {
             return origins.secure ? "https://" + origins.host + target : address.substring(0, url.start(3)) + target;
