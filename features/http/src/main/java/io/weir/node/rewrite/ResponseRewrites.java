@@ -95,14 +95,18 @@ final class ResponseRewrites {
         /** Rewrites the head; the body passes as it comes. */
         ResponseTranslation begin() {
             return new ResponseTranslation() {
+                private boolean bodiless;
+
                 @Override
                 public void onHead(ParsedResponse head, Response to) {
-                    rewrite(head, to);
+                    bodiless = rewrite(head, to);
                 }
 
                 @Override
                 public void onData(byte[] data, Response to) {
-                    to.body(data);
+                    if (!bodiless) {
+                        to.body(data);
+                    }
                 }
 
                 @Override
@@ -112,7 +116,8 @@ final class ResponseRewrites {
             };
         }
 
-        private void rewrite(ParsedResponse head, ResponseTranslation.Response to) {
+        /** Returns whether the new status forbids the body that the backend sends. */
+        private boolean rewrite(ParsedResponse head, ResponseTranslation.Response to) {
             ResponseHeaders headers = ResponseHeaders.of(head);
             int status = head.status();
             for (int i = 0; i < rules.length; i++) {
@@ -125,6 +130,7 @@ final class ResponseRewrites {
                 headers.remove("Content-Length");
             }
             to.head(status, headers.bytes());
+            return isBodiless(status) && !isBodiless(head.status());
         }
 
         /** RFC 9110 §15.3.5, §15.3.6, §15.4.5. */
