@@ -72,7 +72,7 @@ public final class FilesFilter implements Filter {
         }
         String accepted = codings.isEmpty() ? null : exchange.head().joined(ACCEPT_ENCODING, ",");
         FileCache.Key key = new FileCache.Key(
-                site, exchange.request().path(), accepted == null ? List.of() : AcceptEncoding.rank(accepted, codings));
+                site, path(exchange), accepted == null ? List.of() : AcceptEncoding.rank(accepted, codings));
         FileCache.Entry known = FileCache.get(key);
         if (known != null
                 && known.isUsable(exchange.nowNanos())
@@ -83,6 +83,14 @@ public final class FilesFilter implements Filter {
         return LOOKUPS.trySubmit(() -> site.find(key), exchange.loop(), found -> resume(exchange, found))
                 ? Outcome.WAIT
                 : exchange.deny(BUSY);
+    }
+
+    /** Empty if the client has named the root without a slash, which it gets only by the removal of the route's prefix. */
+    private static String path(FilterContext exchange) {
+        String path = exchange.request().path();
+        RequestHead head = exchange.head();
+        boolean lacksSlash = exchange.match().rest() == head.pathEnd() && head.buffer()[head.pathEnd() - 1] != '/';
+        return lacksSlash && path.equals("/") ? "" : path;
     }
 
     @Override

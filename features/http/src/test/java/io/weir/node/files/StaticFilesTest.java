@@ -135,7 +135,7 @@ final class StaticFilesTest {
         "/nothing.txt, '', text/plain; charset=utf-8",
         "/model.glb, model.glb, model/gltf-binary",
         "/spa/orders/7, index.html, text/html; charset=utf-8",
-        "/spa, index.html, text/html; charset=utf-8",
+        "/spa/, index.html, text/html; charset=utf-8",
         "/app/app.js, app.js, text/javascript; charset=utf-8"
     })
     void aPathNamesAFile(String path, String body, String type) {
@@ -184,6 +184,8 @@ final class StaticFilesTest {
         assertThat(get("/docs?page=2").status()).isEqualTo(301);
         assertThat(get("/docs?page=2").field("Location")).contains("/docs/?page=2");
         assertThat(get("//spa/docs").field("Location")).contains("/spa/docs/");
+        assertThat(get("/spa?page=2").field("Location")).contains("/spa/?page=2");
+        assertThat(get("/app").body()).as("without an index").isEqualTo("app");
     }
 
     @Test
