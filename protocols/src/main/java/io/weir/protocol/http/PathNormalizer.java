@@ -72,7 +72,8 @@ final class PathNormalizer {
         return high < 0 || low < 0 ? BAD : high << 4 | low;
     }
 
-    private static int write(byte[] buffer, int out, int value) {
+    /** Writes a byte in its normal form, and returns the next position. */
+    static int write(byte[] buffer, int out, int value) {
         if (Octets.isUnreserved(value)) {
             buffer[out] = (byte) value;
             return out + 1;

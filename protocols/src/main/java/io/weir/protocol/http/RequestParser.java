@@ -83,7 +83,7 @@ public final class RequestParser {
         return limit == 0;
     }
 
-    /** The end of the head. Later bytes belong to the body or the next request. */
+    /** The end of the head, which parsing may have made longer. The bytes up to {@link #limit()} belong to the body or the next request. */
     public int end() {
         return scan;
     }
@@ -111,10 +111,8 @@ public final class RequestParser {
      * @param fieldLimit the maximum number of headers
      */
     public Progress parse(int headLimit, int fieldLimit) {
-        byte[] bytes = head.buffer;
-        int end = Math.min(limit, headLimit);
-        while (scan < end) {
-            int lineFeed = Octets.indexOfLineFeed(bytes, scan, end);
+        for (int end = Math.min(limit, headLimit); scan < end; end = Math.min(limit, headLimit)) {
+            int lineFeed = Octets.indexOfLineFeed(head.buffer, scan, end);
             scan = Math.min(end, lineFeed + 1);
             if (lineFeed < end && takeLine(lineFeed, fieldLimit)) {
                 return fault == null ? Progress.DONE : Progress.BAD;
@@ -140,6 +138,9 @@ public final class RequestParser {
             // Empty lines before a request are ignored (RFC 9112 §2.2).
             requestLineRead = end > start;
             fault = end > start ? requestLine(start, end) : null;
+            if (fault == HeadFault.BAD_TARGET) {
+                fault = requestLine(start, escapeQuery(start, end));
+            }
         } else if (end == start) {
             head.headers.endAt(start);
             fault = complete();
@@ -148,6 +149,33 @@ public final class RequestParser {
             fault = head.headers.count() == fieldLimit ? HeadFault.TOO_MANY_FIELDS : head.headers.add(start, end);
         }
         return fault != null;
+    }
+
+    /**
+     * Percent-encodes the bytes beyond ASCII in the query of a request line, and returns the line's new end. curl sends them raw. Once
+     * they are encoded, policies and backends cannot read them differently. All later bytes move.
+     */
+    private int escapeQuery(int start, int end) {
+        int query = Octets.indexOf(head.buffer, '?', start, end);
+        int more = 0;
+        for (int i = query; i < end; i++) {
+            more += head.buffer[i] < 0 ? 2 : 0;
+        }
+        reserve(more);
+        byte[] bytes = head.buffer;
+        System.arraycopy(bytes, end, bytes, end + more, limit - end);
+        for (int in = end - 1, out = end + more; out > in + 1; in--) {
+            if (bytes[in] < 0) {
+                out -= 3;
+                PathNormalizer.write(bytes, out, bytes[in] & 0xff);
+            } else {
+                bytes[--out] = bytes[in];
+            }
+        }
+        limit += more;
+        scan += more;
+        line += more;
+        return end + more;
     }
 
     private @Nullable HeadFault requestLine(int start, int end) {

@@ -65,7 +65,7 @@ final class HeadPropertiesTest {
             System.arraycopy(bytes, 0, parser.buffer(), 0, bytes.length);
             parser.added(bytes.length);
             RequestParser.Progress progress = parser.parse(1024, 16);
-            assertThat(parser.end()).isBetween(0, bytes.length);
+            assertThat(parser.end()).isBetween(0, parser.limit());
             if (progress == RequestParser.Progress.DONE) {
                 rangesLieWithin(head, parser.end());
             }

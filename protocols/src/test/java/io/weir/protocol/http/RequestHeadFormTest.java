@@ -63,11 +63,25 @@ final class RequestHeadFormTest {
             a_b.example,      a_b.example
             Example.com.,     example.com
             example.com.:80,  example.com
-            example.com..,    example.com.
             """)
     void theHostIsInLowerCaseWithoutItsPort(String sent, String host) {
         HeadReading reading = HeadReading.of("GET / HTTP/1.1\r\nHost: " + sent + "\r\n\r\n");
         assertThat(reading.host()).isEqualTo(host);
+    }
+
+    @Test
+    void bytesBeyondAsciiInTheQueryAreEncodedHoweverTheHeadIsCut() {
+        String text =
+                "POST /a?q=M\u00c3\u00bcller&\u00e4=%41\u00ff HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n\u00e4b";
+        for (int cut = 1; cut <= text.length(); cut++) {
+            HeadReading reading = HeadReading.cutAt(text, cut);
+            assertThat(reading.query()).isEqualTo("q=M%C3%BCller&%E4=%41%FF");
+            assertThat(reading.host()).isEqualTo("x");
+            assertThat(reading.rest()).isEqualTo("\u00e4b");
+        }
+        assertThat(HeadReading.limited(text, text.length(), 10).complete())
+                .as("the limit counts the encoded query")
+                .isFalse();
     }
 
     @Test

@@ -88,7 +88,9 @@ public final class Http1FuzzTest {
     private static Message request(byte[] bytes, List<byte[]> pieces) {
         ParsedRequest head = new ParsedRequest(16);
         RequestParser parser = new RequestParser(head);
+        int sent = 0;
         for (byte[] piece : pieces) {
+            sent += piece.length;
             parser.reserve(piece.length);
             System.arraycopy(piece, 0, parser.buffer(), parser.limit(), piece.length);
             parser.added(piece.length);
@@ -103,7 +105,8 @@ public final class Http1FuzzTest {
                 String target =
                         head.sentPath() + (head.hasQuery() ? "?" : "") + head.text(head.queryStart(), head.queryEnd());
                 List<String> headers = headers(head.buffer(), head.headers());
-                return withBody(new Head(head.methodText(), target, headers, parser.end()), body, bytes, pieces);
+                int end = sent - (parser.limit() - parser.end());
+                return withBody(new Head(head.methodText(), target, headers, end), body, bytes, pieces);
             }
         }
         return Message.failed("incomplete head");
@@ -224,7 +227,10 @@ public final class Http1FuzzTest {
         if (netty instanceof HttpRequest request) {
             checkEqual(request.method().name(), own.start(), "Netty's method");
             if (request.uri().startsWith("/")) {
-                checkEqual(request.uri(), own.target(), "Netty's target");
+                String encoded = Pattern.compile("[^\\x00-\\x7f]")
+                        .matcher(request.uri())
+                        .replaceAll(raw -> "%%%02X".formatted((int) raw.group().charAt(0)));
+                checkEqual(encoded, own.target(), "Netty's target");
             }
         } else {
             checkEqual(((HttpResponse) netty).status().codeAsText().toString(), own.start(), "Netty's status");
