@@ -125,10 +125,10 @@ final class Measure {
                     counts.add(at, value.applyAsLong(exchange));
                 }
             }
-            case STATUS -> counts.add(at + statusClass(exchange), 1);
+            case STATUS -> counts.add(at + statusClass(exchange.status), 1);
             case UPSTREAM_STATUS -> {
                 if (hasUpstreamResponse(exchange)) {
-                    counts.add(at + statusClass(exchange), 1);
+                    counts.add(at + statusClass(upstreamStatus(exchange)), 1);
                 }
             }
             case GRPC_CODE -> {
@@ -160,13 +160,33 @@ final class Measure {
         };
     }
 
-    private static int statusClass(ExchangeRecord exchange) {
-        int status = exchange.status;
+    private static int statusClass(int status) {
         return status >= 100 && status < 600 ? status / 100 : 0;
     }
 
+    /** A head that is older than the last attempt belongs to an earlier one. */
     private static boolean hasUpstreamResponse(ExchangeRecord exchange) {
-        return exchange.problemType == null && exchange.upstreamHeadNanos != 0;
+        return exchange.problemType == null
+                && exchange.status != 0
+                && exchange.upstreamHeadNanos != 0
+                && exchange.upstreamHeadNanos - exchange.upstreamStartNanos >= 0;
+    }
+
+    /** The client may have got another status, such as that of a cached response. A transcoded call has that of its code. */
+    private static int upstreamStatus(ExchangeRecord exchange) {
+        return exchange.backendStatus == 0 || exchange.status == 101 || exchange.grpcCode != null
+                ? exchange.status
+                : exchange.backendStatus;
+    }
+
+    /** Whether the endpoint gave no complete response, unless the client is the cause. */
+    static boolean isUpstreamFailure(ExchangeRecord exchange) {
+        if (hasUpstreamResponse(exchange)) {
+            return exchange.isCutOff() && exchange.reset != ExchangeRecord.Reset.GATEWAY;
+        }
+        int status = exchange.problem == null ? exchange.status : exchange.problem.status();
+        boolean clientLeft = status == 0 && exchange.problemType == null;
+        return !clientLeft && statusClass(status) != 4;
     }
 
     boolean isGauge() {

@@ -151,7 +151,7 @@ enum Metric {
             "weir.upstream.failures",
             "Requests whose last attempt failed at this endpoint",
             Series.ENDPOINT,
-            sum(exchange -> exchange.problemType == null ? 0 : 1)),
+            sum(exchange -> Measure.isUpstreamFailure(exchange) ? 1 : 0)),
     UPSTREAM_CONNECTIONS(
             "weir.upstream.connections",
             "Connections to an endpoint that are open, or opening",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder;
@@ -15,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TelemetryTest {
     private final Telemetry telemetry = Telemetry.start(SampleNode.OFF);
@@ -124,6 +128,48 @@ class TelemetryTest {
                 "weir_upstream_failures_total{upstream=\"shop\",endpoint=\"10.0.0.1:80\"} 1.0",
                 "weir_upstream_latency_seconds_bucket{le=\"0.001\",upstream=\"shop\",endpoint=\"10.0.0.1:80\"} 0.0",
                 "weir_upstream_latency_seconds_count{upstream=\"shop\",endpoint=\"10.0.0.1:80\"} 1.0");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "revalidated, 200, 304, , last, , 3xx, false",
+        "stale after an error, 200, 500, , last, , 5xx, false",
+        "stale without a response, 200, 0, , none, , , true",
+        "stale after a retry without a response, 200, 503, , earlier, , , true",
+        "WebSocket after a retry, 101, 503, , last, , 1xx, false",
+        "cut off, 200, 200, , last, UPSTREAM_CLOSED, 2xx, true",
+        "body timed out, 200, 200, , last, UPSTREAM_TIMEOUT, 2xx, true",
+        "client left during the body, 200, 200, , last, CLIENT_CLOSED, 2xx, false",
+        "client left during a retry, 0, 503, , earlier, CLIENT_CLOSED, , false",
+        "upload too large, 413, 0, body-too-large, none, , , false",
+        "mirror unreachable, 0, 0, connect-failed, none, , , true"
+    })
+    void endpointsAreCountedByTheirOwnOutcome(
+            String event,
+            int status,
+            int backendStatus,
+            @Nullable String problem,
+            String attemptOfHead,
+            ExchangeRecord.@Nullable Reset reset,
+            @Nullable String response,
+            boolean failure) {
+        SampleExchange exchange = new SampleExchange()
+                .at(SampleExchange.endpoint(statuses, "shop", "h:1"))
+                .answered(status, problem);
+        exchange.backendStatus = backendStatus;
+        exchange.reset = reset;
+        if (!attemptOfHead.equals("last")) {
+            exchange.upstreamHeadNanos = attemptOfHead.equals("none") ? 0 : exchange.upstreamStartNanos - 1;
+        }
+        telemetry.forLoop(0).exchangeEnded(exchange);
+
+        String text = telemetry.metricsText(false);
+        if (response == null) {
+            assertThat(text).doesNotContain("weir_upstream_responses_total", "weir_upstream_latency_seconds");
+        } else {
+            assertThat(text).contains("weir_upstream_responses_total{status=\"" + response + "\"");
+        }
+        assertThat(text.contains("weir_upstream_failures_total{")).as(event).isEqualTo(failure);
     }
 
     @Test
