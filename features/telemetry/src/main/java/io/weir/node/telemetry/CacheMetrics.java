@@ -2,7 +2,9 @@ package io.weir.node.telemetry;
 
 import io.weir.node.telemetry.Instruments.MetricSource;
 import io.weir.policy.api.Caches;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import kamon.tag.TagSet;
 
@@ -10,19 +12,28 @@ import kamon.tag.TagSet;
 final class CacheMetrics implements MetricSource {
     private final Supplier<List<Caches.Stats>> stats;
 
+    /** Of the last scrape, by policy. */
+    private Map<String, Misses> lastMisses = Map.of();
+
+    /** @param fetches misses and revalidations together */
+    private record Misses(long fetches, long reported) {}
+
     CacheMetrics(Supplier<List<Caches.Stats>> figures) {
         this.stats = figures;
     }
 
     @Override
     public void update(Instruments to) {
+        Map<String, Misses> misses = new HashMap<>();
         for (Caches.Stats of : stats.get()) {
+            Misses missed = misses(of);
+            misses.put(of.policy(), missed);
             TagSet tags = TagSet.of("policy", of.policy());
             to.gauge(Metric.CACHE_BYTES, tags, (double) of.bytes());
             to.gauge(Metric.CACHE_ENTRIES, tags, (double) of.entries());
             requests(to, of, "hit", of.hits());
             requests(to, of, "stale", of.stale());
-            requests(to, of, "miss", of.misses() - Math.min(of.misses(), of.revalidated()));
+            requests(to, of, "miss", missed.reported);
             requests(to, of, "revalidated", of.revalidated());
             requests(to, of, "bypass", of.passed());
             to.count(Metric.CACHE_COALESCED, tags, of.coalesced());
@@ -39,6 +50,17 @@ final class CacheMetrics implements MetricSource {
             peers(to, of, "failure", of.peerFailures());
             to.count(Metric.CACHE_PEER_SERVED, tags, of.peerServed());
         }
+        lastMisses = misses;
+    }
+
+    /**
+     * A cache counts a revalidation as a miss until it has succeeded. The difference must not fall then, because Prometheus takes
+     * that for a restart and adds the whole value again. Later misses make up for the excess.
+     */
+    private Misses misses(Caches.Stats of) {
+        Misses last = lastMisses.get(of.policy());
+        long floor = last == null || of.misses() < last.fetches ? 0 : last.reported;
+        return new Misses(of.misses(), Math.max(floor, of.misses() - of.revalidated()));
     }
 
     private void requests(Instruments to, Caches.Stats of, String outcome, long total) {

@@ -10,8 +10,10 @@ import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TcpMeter;
+import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -170,6 +172,26 @@ class TelemetryTest {
             assertThat(text).contains("weir_upstream_responses_total{status=\"" + response + "\"");
         }
         assertThat(text.contains("weir_upstream_failures_total{")).as(event).isEqualTo(failure);
+    }
+
+    @Test
+    void cacheMissesDoNotFallWhenARevalidationSucceeds() {
+        List<Caches.Stats> stats = new ArrayList<>(List.of(cacheStats(5, 0)));
+        telemetry.watchCaches(() -> stats);
+        String misses = "weir_cache_requests_total{outcome=\"miss\",policy=\"assets\"} ";
+        assertShows(misses + "5.0");
+        stats.set(0, cacheStats(5, 1));
+        assertShows(misses + "5.0");
+        stats.set(0, cacheStats(7, 1));
+        assertShows(misses + "6.0");
+        stats.set(0, cacheStats(1, 0)); // a new cache of the same name
+        assertShows(misses + "1.0");
+    }
+
+    private static Caches.Stats cacheStats(long misses, long revalidated) {
+        Caches.Removed removed = new Caches.Removed(0, 0, 0, 0, 0);
+        return new Caches.Stats(
+                "assets", 0, 0, 0, 0, 0, misses, revalidated, 0, 0, 0, 0, removed, 0, 0, 0, 0, Caches.Disk.NONE);
     }
 
     @Test
