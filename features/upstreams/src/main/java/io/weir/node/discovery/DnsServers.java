@@ -5,6 +5,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.xbill.DNS.Cache;
 import org.xbill.DNS.Credibility;
 import org.xbill.DNS.Flags;
@@ -25,14 +28,27 @@ final class DnsServers {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int MIN_ATTEMPTS = 3;
 
+    /**
+     * How long a server that did not reply is tried last, so that a dead one does not delay every query. It is well below the
+     * default of {@code weir.dns.drop-after}, because a later server may be a public one that lacks the internal names.
+     */
+    static final Duration DEMOTION = Duration.ofSeconds(3);
+
     private final List<InetSocketAddress> addresses;
     private final List<Name> search;
     private final int ndots;
 
-    /** The server that had the last result, so that a dead one does not delay every query. */
-    private volatile int preferred;
+    private final LongSupplier clockNanos;
+
+    /** When each server last failed to reply. */
+    private final Map<InetSocketAddress, Long> silentNanos = new ConcurrentHashMap<>();
 
     DnsServers(List<InetSocketAddress> addresses, List<Name> search, int ndots) {
+        this(addresses, search, ndots, System::nanoTime);
+    }
+
+    DnsServers(List<InetSocketAddress> addresses, List<Name> search, int ndots, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.addresses = addresses;
         this.search = search;
         this.ndots = ndots;
@@ -111,13 +127,13 @@ final class DnsServers {
     }
 
     private List<org.xbill.DNS.Record> ask(Name name, int type, Cache cache) throws IOException {
-        int first = preferred;
+        List<InetSocketAddress> order = order();
         String error = "there is no server";
         boolean replied = false;
         // Further rounds are for lost datagrams.
         for (int i = 0; i < addresses.size() || (!replied && !addresses.isEmpty() && i < MIN_ATTEMPTS); i++) {
-            int index = (first + i) % addresses.size();
-            Server server = new Server(addresses.get(index));
+            InetSocketAddress address = order.get(i % order.size());
+            Server server = new Server(address);
             Lookup lookup = new Lookup(name, type);
             lookup.setResolver(server);
             lookup.setCache(cache);
@@ -125,13 +141,28 @@ final class DnsServers {
             lookup.setCredibility(Credibility.ADDITIONAL);
             var records = lookup.run();
             if (!server.lame && lookup.getResult() != Lookup.TRY_AGAIN && lookup.getResult() != Lookup.UNRECOVERABLE) {
-                preferred = index;
                 return records == null ? List.of() : List.of(records);
+            }
+            if (!server.replied) {
+                silentNanos.put(address, clockNanos.getAsLong());
             }
             replied |= server.replied;
             error = server.lame ? "the server is neither recursive nor authoritative" : lookup.getErrorString();
         }
         throw replied ? new ServerFailure("DNS failed: " + error) : new IOException("DNS failed: " + error);
+    }
+
+    /** The configured order, with the demoted servers last. */
+    private List<InetSocketAddress> order() {
+        long now = clockNanos.getAsLong();
+        List<InetSocketAddress> order = new ArrayList<>();
+        List<InetSocketAddress> demoted = new ArrayList<>();
+        for (InetSocketAddress address : addresses) {
+            Long silent = silentNanos.get(address);
+            (silent != null && now - silent < DEMOTION.toNanos() ? demoted : order).add(address);
+        }
+        order.addAll(demoted);
+        return order;
     }
 
     /** One server, for one look-up. */

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -272,6 +273,33 @@ class ClusterDnsTest {
             assertThatThrownBy(() -> client.lookUp("app.test"))
                     .isNotInstanceOf(UnknownHostException.class)
                     .hasMessageContaining("SERVFAIL");
+        }
+    }
+
+    @Test
+    void returnsToTheFirstServerAfterItsFailure() throws IOException {
+        try (TestDns internal = new TestDns();
+                TestDns external = new TestDns()) {
+            AtomicLong now = new AtomicLong();
+            DnsServers servers = new DnsServers(
+                    List.of(
+                            new InetSocketAddress("127.0.0.1", internal.address().port()),
+                            new InetSocketAddress("127.0.0.1", external.address().port())),
+                    List.of(),
+                    1,
+                    now::get);
+            internal.fail();
+            assertThat(servers.addresses("app.test", new Cache())).isEmpty();
+            internal.serve("app.test. 1 A 127.0.0.2");
+            assertThat(servers.addresses("app.test", new Cache())).hasSize(1);
+
+            // A reply with another ID is as good as none.
+            internal.edit((query, reply) -> reply.getHeader().setID(query.getHeader().getID() ^ 1));
+            assertThat(servers.addresses("app.test", new Cache())).isEmpty();
+            internal.edit((query, reply) -> {});
+            assertThat(servers.addresses("app.test", new Cache())).as("it is still tried last").isEmpty();
+            now.addAndGet(DnsServers.DEMOTION.toNanos());
+            assertThat(servers.addresses("app.test", new Cache())).hasSize(1);
         }
     }
 
