@@ -145,6 +145,14 @@ public final class EndpointStatus {
         slowStart = duration.isZero() ? null : new SlowStart(now, duration.toNanos());
     }
 
+    /** Applies a changed duration to a slow start that is in progress. */
+    public void changeSlowStart(long now, Duration duration) {
+        SlowStart ramp = slowStart;
+        if (ramp != null && now - ramp.startNanos < ramp.durationNanos) {
+            startSlowly(ramp.startNanos, duration);
+        }
+    }
+
     /** How much of its weight applies, from {@link #MIN_SHARE_PERCENT} to 100. */
     public int sharePercent(long now) {
         if (onTrial) {

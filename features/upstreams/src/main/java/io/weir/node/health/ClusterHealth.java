@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -108,7 +109,11 @@ public final class ClusterHealth implements HealthService {
 
     @Override
     public CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain) {
-        Set<String> names = healthResults.namesOf(upstream, endpoint);
+        Set<String> names = new HashSet<>(healthResults.namesOf(upstream, endpoint));
+        // A drain outlasts its endpoint, and would apply to the next server that gets the address.
+        if (drain == DrainMode.NO && drains.keys.contains(HealthView.key(upstream, endpoint))) {
+            names.add(endpoint);
+        }
         if (names.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -122,15 +127,17 @@ public final class ClusterHealth implements HealthService {
     }
 
     /** Endpoints drained by operators, in the replicated log. */
-    private record Drains(SharedEntries entries) {
+    private record Drains(SharedEntries entries, Set<String> keys) {
         /** @param listener called on every change, on any thread */
         static Drains start(ActorSystem<?> system, Consumer<Set<String>> listener) {
-            Set<String> drained = new HashSet<>();
-            return new Drains(SharedEntries.start(system, "drains", texts -> {
-                drained.addAll(texts.keySet());
-                drained.removeIf(key -> "".equals(texts.get(key)));
-                listener.accept(Set.copyOf(drained));
-            }));
+            Set<String> drained = ConcurrentHashMap.newKeySet();
+            return new Drains(
+                    SharedEntries.start(system, "drains", texts -> {
+                        drained.addAll(texts.keySet());
+                        drained.removeIf(key -> "".equals(texts.get(key)));
+                        listener.accept(Set.copyOf(drained));
+                    }),
+                    drained);
         }
 
         /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */

@@ -362,6 +362,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             unjudged.add(upstream.name());
             for (EndpointPlan plan : endpoints) {
                 Health settings = upstream.model().health();
+                plan.status().changeSlowStart(now, upstream.model().balance().slowStart());
                 String key = HealthView.key(plan.upstream(), plan.id());
                 current.add(key);
                 watched.computeIfAbsent(key, k -> {
@@ -411,18 +412,22 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     /** An endpoint whose id changes, because its name gains or loses a second address, keeps its status. */
     private void remove(Set<String> keys, List<WatchedEndpoint> added) {
-        Map<String, HealthStatus> byAddress = new HashMap<>();
+        Map<String, WatchedEndpoint> byAddress = new HashMap<>();
         for (String key : keys) {
             WatchedEndpoint endpoint = Objects.requireNonNull(watched.remove(key));
             verdicts.remove(key);
             loads.forget(endpoint);
             endpoint.plan().status().setRemoteInFlight(0);
             endpoint.plan().status().setInFlight(0);
-            byAddress.put(addressKey(endpoint.plan()), endpoint.status());
+            byAddress.put(addressKey(endpoint.plan()), endpoint);
             endpoint.plan().status().setHasPassed(false); // in case it is added again
         }
-        added.forEach(
-                endpoint -> endpoint.setStatus(byAddress.getOrDefault(addressKey(endpoint.plan()), HealthStatus.NEW)));
+        for (WatchedEndpoint endpoint : added) {
+            WatchedEndpoint former = byAddress.get(addressKey(endpoint.plan()));
+            if (former != null) {
+                endpoint.continueFrom(former);
+            }
+        }
     }
 
     private static String addressKey(EndpointPlan plan) {
@@ -464,11 +469,12 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                     .active()
                     .map(Health.Active::probers)
                     .orElse(0);
-            boolean tiered = Arrays.stream(upstream.endpoints())
-                            .map(plan -> plan.origin().tier())
-                            .distinct()
-                            .count()
-                    > 1;
+            boolean tiered = upstream.model().balance().kind() == Upstream.Balance.Kind.FIRST
+                    || Arrays.stream(upstream.endpoints())
+                                    .map(plan -> plan.origin().tier())
+                                    .distinct()
+                                    .count()
+                            > 1;
             Set<String> far = Arrays.stream(upstream.endpoints())
                     .filter(plan -> plan.origin().far())
                     .map(EndpointPlan::id)
@@ -516,7 +522,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 String key = HealthView.key(upstream.name(), plan.id());
                 boolean wasDown = lastStatus(upstream.name(), plan.id()).isDown();
                 if (next.getOrDefault(key, HealthStatus.HEALTHY).isDown()) {
-                    (wasDown ? down : closing).add(plan.status());
+                    (wasDown ? down : closing)
+                            .addAll(Objects.requireNonNull(watched.get(key)).connectionOwners());
                 } else {
                     recovered |= wasDown;
                 }

@@ -5,10 +5,12 @@ import io.weir.node.health.decide.HealthStatus;
 import io.weir.node.health.decide.HealthView;
 import io.weir.node.health.decide.ProbeHistory;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointStatus;
 import io.weir.protocol.cluster.HealthMessage.Outlier;
 import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,6 +33,9 @@ final class WatchedEndpoint {
     private long ejectedUntilNanos;
     /** It is new or was out of use, so it starts slowly when it next gets requests. */
     private boolean cold;
+
+    /** The statuses under its former ids, to which open connections may still belong. */
+    private Set<EndpointStatus> formerOwners = Set.of();
 
     private int inFlight;
     private int lasting;
@@ -66,6 +71,24 @@ final class WatchedEndpoint {
         return settings.active();
     }
 
+    /** Takes over what is known about the same address under another id. */
+    void continueFrom(WatchedEndpoint former) {
+        former.replace(former.plan, settings, nextProbeNanos);
+        status = former.status;
+        history = former.history;
+        probeFailed = former.probeFailed;
+        ejected = former.ejected;
+        ejectedUntilNanos = former.ejectedUntilNanos;
+        formerOwners = former.connectionOwners();
+    }
+
+    /** The statuses by which the data plane knows the connections to this address. */
+    Set<EndpointStatus> connectionOwners() {
+        Set<EndpointStatus> all = new HashSet<>(formerOwners);
+        all.add(plan.status());
+        return all;
+    }
+
     /** Applies a new configuration revision, or a new address, which starts without a history. */
     void replace(EndpointPlan newPlan, Health newSettings, long nowNanos) {
         if (!plan.address().equals(newPlan.address())) {
@@ -75,6 +98,7 @@ final class WatchedEndpoint {
             nextProbeNanos = nowNanos;
             history = ProbeHistory.UNKNOWN;
             ejected = false;
+            formerOwners = Set.of();
         }
         if (!newSettings.active().equals(settings.active())) {
             nextProbeNanos = nowNanos; // the former interval may be long

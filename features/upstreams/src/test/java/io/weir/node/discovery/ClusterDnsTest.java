@@ -148,6 +148,37 @@ class ClusterDnsTest {
         }
     }
 
+    @Test
+    void anAddressKeepsItsEjectionAndItsDrainCanEndWhileItIsAbsent() throws IOException {
+        int port = Ports.lasting(1).get(0);
+        Documents configuration = Documents.toAddresses("app.test:" + port, "127.0.0.4:" + port)
+                .upstream("health: { passive: { consecutive-failures: 1, ejection: 1h } }");
+        try (TestBackend three = TestBackend.at("127.0.0.3", port);
+                TestBackend four = TestBackend.at("127.0.0.4", port);
+                InProcessCluster cluster = InProcessCluster.of(1, folder);
+                Node node = new Node(cluster, 0, configuration)) {
+            node.server.serve("app.test. 1 A 127.0.0.3");
+            awaitReached(List.of(node), "127.0.0.3", "127.0.0.4");
+            node.server.serve("app.test. 1 A 127.0.0.2");
+            Await.until(
+                    () -> "an ejection",
+                    () -> !node.reached().isEmpty() && !endpoint(node).usable());
+
+            node.server.serve("app.test. 1 A 127.0.0.2", "app.test. 1 A 127.0.0.3");
+            Await.until(() -> "three endpoints", () -> node.health.endpoints().size() == 3);
+            drain(node, three.address(), DrainMode.SESSIONS_STAY);
+            Await.until(() -> "a drain", () -> node.health.endpoints().get(1).draining());
+            assertThat(endpoint(node).usable()).as("it is still ejected").isFalse();
+
+            node.server.serve("app.test. 1 A 127.0.0.2");
+            Await.until(() -> "two endpoints", () -> node.health.endpoints().size() == 2);
+            drain(node, three.address(), DrainMode.NO);
+            drain(node, four.address(), DrainMode.SESSIONS_STAY);
+            node.server.serve("app.test. 1 A 127.0.0.3");
+            awaitReached(List.of(node), "127.0.0.3");
+        }
+    }
+
     /** The region {@code ap} has no core node, and one member has no region. */
     @Test
     void eachRegionResolvesAndProbesForItselfAlsoWithoutAMajority() throws IOException {
@@ -283,8 +314,10 @@ class ClusterDnsTest {
             AtomicLong now = new AtomicLong();
             DnsServers servers = new DnsServers(
                     List.of(
-                            new InetSocketAddress("127.0.0.1", internal.address().port()),
-                            new InetSocketAddress("127.0.0.1", external.address().port())),
+                            new InetSocketAddress(
+                                    "127.0.0.1", internal.address().port()),
+                            new InetSocketAddress(
+                                    "127.0.0.1", external.address().port())),
                     List.of(),
                     1,
                     now::get);
@@ -294,10 +327,13 @@ class ClusterDnsTest {
             assertThat(servers.addresses("app.test", new Cache())).hasSize(1);
 
             // A reply with another ID is as good as none.
-            internal.edit((query, reply) -> reply.getHeader().setID(query.getHeader().getID() ^ 1));
+            internal.edit(
+                    (query, reply) -> reply.getHeader().setID(query.getHeader().getID() ^ 1));
             assertThat(servers.addresses("app.test", new Cache())).isEmpty();
             internal.edit((query, reply) -> {});
-            assertThat(servers.addresses("app.test", new Cache())).as("it is still tried last").isEmpty();
+            assertThat(servers.addresses("app.test", new Cache()))
+                    .as("it is still tried last")
+                    .isEmpty();
             now.addAndGet(DnsServers.DEMOTION.toNanos());
             assertThat(servers.addresses("app.test", new Cache())).hasSize(1);
         }

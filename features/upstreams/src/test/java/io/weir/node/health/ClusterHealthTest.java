@@ -52,6 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterHealthTest {
     private final Set<String> down = ConcurrentHashMap.newKeySet();
     private Optional<Health.Outliers> outliers = Optional.empty();
+    private Balance.Kind strategy = Balance.Kind.LEAST_REQUEST;
+    private Duration ejection = Duration.ofMillis(300);
 
     @Test
     void allNodesComeToTheSameVerdict(@TempDir Path directory) {
@@ -142,6 +144,42 @@ class ClusterHealthTest {
             awaitUsable(nodes, Set.of("127.0.0.1:2", "127.0.0.1:3"));
             awaitUsable(nodes, Set.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"));
         }
+    }
+
+    @Test
+    void withTheStrategyFirstAllButOneMayBeEjected(@TempDir Path directory) {
+        strategy = Balance.Kind.FIRST;
+        ejection = Duration.ofHours(1);
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            Node node = new Node(cluster, 0);
+            Await.until(() -> "endpoints", () -> node.status("127.0.0.1:3").hasPassed());
+
+            node.fail("127.0.0.1:1");
+            node.fail("127.0.0.1:2");
+
+            awaitUsable(List.of(node), Set.of("127.0.0.1:3"));
+        }
+    }
+
+    @Test
+    void anEndpointWithANewIdStillOwnsItsConnections() {
+        EndpointPlan[] plans = TestUpstream.weights(1, 1).plan().endpoints();
+        Health settings = health(Duration.ofHours(1), 5);
+        WatchedEndpoint renamed = new WatchedEndpoint(plans[1], settings, 0);
+
+        renamed.continueFrom(new WatchedEndpoint(plans[0], settings, 0));
+
+        assertThat(renamed.connectionOwners()).containsOnly(plans[0].status(), plans[1].status());
+    }
+
+    @Test
+    void aChangedSlowStartAppliesOnlyToThoseInProgress() {
+        EndpointStatus status = new EndpointStatuses().of("orders", "a");
+        status.startSlowly(0, Duration.ofHours(1));
+        status.changeSlowStart(50, Duration.ofNanos(100));
+        assertThat(status.sharePercent(50)).isEqualTo(50);
+        status.changeSlowStart(100, Duration.ofHours(1));
+        assertThat(status.sharePercent(100)).isEqualTo(100);
     }
 
     @Test
@@ -384,7 +422,7 @@ class ClusterHealthTest {
                             2,
                             probers,
                             Upstream.Health.Target.TRAFFIC)),
-                    new Health.Passive(5, Duration.ofMillis(300)),
+                    new Health.Passive(5, ejection),
                     50,
                     false,
                     outliers);
@@ -406,7 +444,7 @@ class ClusterHealthTest {
                     name,
                     UpstreamProtocol.HTTP_1_1,
                     endpoints,
-                    new Balance(Balance.Kind.LEAST_REQUEST, Optional.empty()),
+                    new Balance(strategy, Optional.empty()),
                     Optional.empty(),
                     checks,
                     UpstreamTimeouts.DEFAULT,

@@ -58,7 +58,7 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
      * The status of each endpoint of one upstream, sorted by name.
      *
      * @param previous the last status of each endpoint
-     * @param tiered there are several priorities: all but one may be ejected, or a backup might never be reached
+     * @param tiered there are several priorities, or the strategy is {@code first}: all but one may be ejected, or a backup might never be reached
      * @param far the endpoints of other regions. They are ejected first, so that the last one in use is within reach
      */
     static Map<String, HealthStatus> ofUpstream(

@@ -47,7 +47,7 @@ public record HealthView(
      * The health status of each of an upstream's endpoints.
      *
      * @param probers members that probe each endpoint; 0 without active checks
-     * @param tiered whether the endpoints have several tiers
+     * @param tiered whether the endpoints have several tiers, or are used in their order
      * @param far the endpoints of other regions
      * @param previous the last status of each endpoint
      */
