@@ -92,12 +92,16 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A client without ALPN uses HTTP/1.1, or any protocol on a {@code tcp} listener. */
+    /**
+     * A client without ALPN uses HTTP/1.1, or any protocol on a {@code tcp} listener. One that offers only HTTP/1.0 is
+     * served like it, with no protocol selected.
+     */
     private static boolean isServed(Set<String> offered, List<String> ours) {
         if (ours.isEmpty()) {
             return true;
         }
-        return offered.isEmpty() ? ours.contains("http/1.1") : ours.stream().anyMatch(offered::contains);
+        boolean http1 = offered.isEmpty() || offered.contains("http/1.0");
+        return http1 && ours.contains("http/1.1") || ours.stream().anyMatch(offered::contains);
     }
 
     private void begin(ChannelHandlerContext context, ServerCertificate shown, ClientHello hello, boolean challenge) {

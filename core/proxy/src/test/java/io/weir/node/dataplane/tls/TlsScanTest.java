@@ -122,6 +122,8 @@ class TlsScanTest {
             * | public | -tls1_3 -sigalgs ed25519                       | !                       | no common signature
             * | public | -alpn http/1.1                                 | ALPN protocol: http/1.1 | ours
             * | public | -alpn spdy/3,http/1.1                          | ALPN protocol: http/1.1 | one of two is ours
+            * | public | -alpn http/1.0                                 | No ALPN negotiated      | as curl --http1.0 offers it
+            * | public | -tls1_2 -alpn http/1.0                         | No ALPN negotiated      | HTTP/1.0, with TLS 1.2
             * | public | -alpn spdy/3                                   | !alert number 120       | none is ours: no_application_protocol
             * | public | -tls1_2 -alpn spdy/3                           | !alert number 120       | none is ours, with TLS 1.2
             * | public | -tls1_3                                        | No ALPN negotiated      | none is asked for
