@@ -2,9 +2,11 @@ package io.weir.node.dataplane.http2;
 
 import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
 import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 import static io.netty.handler.codec.http2.Http2Error.STREAM_CLOSED;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
@@ -66,7 +68,27 @@ final class StreamErrors {
         } else if (stream == null && why instanceof HeaderListSizeException) {
             rejectHead(own, id);
         } else {
+            if (stream == null && why.error() == REFUSED_STREAM) {
+                closeRefused(id);
+            }
             reset(own, outbound, cause, why, stream);
+        }
+    }
+
+    /**
+     * Netty leaves a stream above the limit idle, so its frames in flight would close the connection. Opening and
+     * closing it uses up its id (RFC 9113 §5.1.2).
+     */
+    private void closeRefused(int id) {
+        Http2Connection.Endpoint<?> client = wire.connection().remote();
+        int limit = client.maxActiveStreams();
+        client.maxActiveStreams(Integer.MAX_VALUE);
+        try {
+            client.createStream(id, false).close();
+        } catch (Http2Exception afterGoAway) {
+            // Netty ignores the frames of such streams.
+        } finally {
+            client.maxActiveStreams(limit);
         }
     }
 

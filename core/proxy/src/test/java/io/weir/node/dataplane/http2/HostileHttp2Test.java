@@ -272,6 +272,23 @@ class HostileHttp2Test {
     }
 
     @Test
+    void whatIsInFlightOnARefusedStreamIsIgnored() {
+        try (TestGateway gateway = gateway("limits: { streams: 1 }");
+                FrameClient client = FrameClient.plain(gateway.address("public"))) {
+            int first = client.request("POST", "/", false);
+            int refused = client.request("POST", "/", false);
+            client.data(refused, false, "x").window(refused, 1).headers(refused, true, "a", "b");
+            assertThat(client.resetOf(refused)).isEqualTo(REFUSED_STREAM);
+            int cancelled = client.get("/");
+            client.reset(cancelled, CANCEL);
+            assertThat(client.resetOf(cancelled)).as("the limit still holds").isEqualTo(REFUSED_STREAM);
+            client.data(first, true, "x");
+            assertThat(client.answer(first).status()).isEqualTo(200);
+            assertThat(client.answer(client.get("/")).status()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void aClientThatOpensNoWindowLosesItsStream() {
         try (FrameClient client = hasty(4, 0)) {
             int large = client.get("/large");
