@@ -2,7 +2,8 @@ package io.weir.node.dataplane.loop;
 
 /** A connection's recently reset streams. Frames still in flight for them are not errors (RFC 9113 §5.1). */
 public final class RecentlyResetStreams {
-    private static final int MAX = 64;
+    /** More than the 200 streams that a client may have refused at once. */
+    private static final int MAX = 256;
 
     private int[] ids = {};
     private int next;

@@ -289,6 +289,21 @@ class HostileHttp2Test {
     }
 
     @Test
+    void theBodiesOfManyRefusedStreamsAreIgnored() {
+        try (TestGateway gateway = gateway("limits: { streams: 1 }");
+                FrameClient client = FrameClient.plain(gateway.address("public"))) {
+            int first = client.request("POST", "/", false);
+            List<Integer> refused = new ArrayList<>();
+            for (int i = 0; i < 150; i++) {
+                refused.add(client.request("POST", "/", false));
+            }
+            refused.forEach(stream -> client.data(stream, true, "x"));
+            client.data(first, true, "x");
+            assertThat(client.answer(first).status()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void aClientThatOpensNoWindowLosesItsStream() {
         try (FrameClient client = hasty(4, 0)) {
             int large = client.get("/large");
