@@ -196,6 +196,36 @@ final class BackendTlsConnectionsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', true", "'', false", "', verify-names: { dns: [localhost] }', true"})
+    void anExpiredAuthorityAdmitsNoBackendAndRejectsNoChange(String more, boolean readable) throws IOException {
+        TestClock clock = new TestClock();
+        TestCa brief = TestCa.root("brief", Duration.ofHours(1));
+        trust(brief);
+        try (TestBackend backend = TestBackend.secure(
+                        brief.trusting(
+                                brief.leaf("localhost").addresses("127.0.0.1").issue()),
+                        "ok");
+                TestGateway gateway = TestGateway.start(
+                        new TestCertificates().ports(clock),
+                        Documents.to(backend).upstream(tls(more)).toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").status()).isEqualTo(200);
+            if (!readable) {
+                Files.delete(folder.resolve("ca.pem"));
+            }
+            clock.advance(Duration.ofHours(2));
+            gateway.refreshBackendTls();
+            assertThat(client.get("/").problem()).isEqualTo("backend-tls-failed");
+
+            trust(brief);
+            gateway.change(Documents.to(backend)
+                    .upstream(tls(more + ", profile: modern"))
+                    .toString());
+            assertThat(client.get("/").problem()).isEqualTo("backend-tls-failed");
+        }
+    }
+
     @Test
     void aConnectionInUseWhenTheTrustChangesEndsWithItsExchange() {
         CompletableFuture<Void> changed = new CompletableFuture<>();

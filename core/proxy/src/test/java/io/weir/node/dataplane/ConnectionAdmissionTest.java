@@ -243,6 +243,19 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
+    void anExpiredListOnlyHidesTheCertificateIfInvalidOnesAreIgnored() throws IOException {
+        write("crl.pem", CLIENTS.crl(Instant.now(), Duration.ofHours(1)));
+        change(secured(clientAuth("optional-unverified, forward: true")));
+        try (WireClient client = client(ROBOT)) {
+            assertThat(client.get("/").body()).isEqualTo("named");
+            gateway.clock.advance(Duration.ofHours(2));
+            assertThat(client.get("/").body()).isEqualTo("ok");
+            write("crl.pem", CLIENTS.crl());
+            assertThat(client.get("/").body()).isEqualTo("named");
+        }
+    }
+
+    @Test
     void otherEditsKeepTheConnectionAndApplyToIt() throws IOException {
         try (WireClient client = client(ROBOT)) {
             assertThat(client.get("/").body()).isEqualTo("ok");

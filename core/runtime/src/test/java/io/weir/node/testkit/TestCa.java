@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * ECDSA P-256 unless RSA is asked for. Immutable, thread-safe.
  */
 public final class TestCa {
+    private static final Duration LIFE = Duration.ofDays(3650);
+
     static final SecureRandom RANDOM = new SecureRandom();
 
     private final X509Certificate certificate;
@@ -54,20 +56,25 @@ public final class TestCa {
 
     /** An authority that signs itself. */
     public static TestCa root(String name) {
+        return root(name, LIFE);
+    }
+
+    /** @param left until it expires */
+    public static TestCa root(String name, Duration left) {
         KeyPair pair = keys("EC");
-        return new TestCa(authority(name, pair, null), pair.getPrivate(), List.of());
+        return new TestCa(authority(name, pair, null, left), pair.getPrivate(), List.of());
     }
 
     /** An authority below this one. Its certificates come with it in their chain. */
     public TestCa intermediate(String name) {
         KeyPair pair = keys("EC");
-        X509Certificate own = authority(name, pair, this);
+        X509Certificate own = authority(name, pair, this, LIFE);
         List<X509Certificate> chain = new ArrayList<>(List.of(own));
         chain.addAll(above);
         return new TestCa(own, pair.getPrivate(), chain);
     }
 
-    private static X509Certificate authority(String name, KeyPair pair, @Nullable TestCa issuer) {
+    private static X509Certificate authority(String name, KeyPair pair, @Nullable TestCa issuer, Duration left) {
         X500Name subject = new X500Name("CN=" + name);
         X500Name from = issuer == null ? subject : issuer.name();
         Instant now = Instant.now();
@@ -75,7 +82,7 @@ public final class TestCa {
                 from,
                 serial(),
                 Date.from(now.minus(Duration.ofDays(2))),
-                Date.from(now.plus(Duration.ofDays(3650))),
+                Date.from(now.plus(left)),
                 subject,
                 pair.getPublic());
         try {

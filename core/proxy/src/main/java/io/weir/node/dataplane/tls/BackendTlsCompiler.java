@@ -101,6 +101,9 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                 problems.add("upstream " + key.upstream
                         + ": the TLS files cannot be used, and their previous contents stay in use: " + problem);
             }
+            if (context != null) {
+                context.anchors.problems().forEach(one -> problems.add("upstream " + key.upstream + ": " + one));
+            }
         });
         return problems.stream().distinct().sorted().toList();
     }
@@ -137,12 +140,13 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                         e.getMessage());
             }
             context.problem = e.getMessage();
+            context.dropExpired();
         }
     }
 
     /**
      * The client TLS context of one upstream. Rebuilt with an empty session cache when its trust or certificate changes, or
-     * when a certificate expires that it has accepted. So neither pooled connections nor sessions outlive what admitted them. Thread-safe.
+     * when a certificate expires that it trusts or has accepted. So neither pooled connections nor sessions outlive what admitted them. Thread-safe.
      */
     private static final class UpstreamTlsContext implements EndpointTls.Contexts {
         private final UpstreamTls settings;
@@ -150,6 +154,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         private final TlsResources ports;
 
         private byte[] trustRead = new byte[0];
+        private volatile TrustAnchors anchors = TrustAnchors.NONE;
         private @Nullable CertificateMaterial shown;
         private volatile @Nullable SslContext context;
         private volatile @Nullable SslContext http1;
@@ -211,31 +216,51 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
          * @return whether the context changed
          * @throws IOException if a file is unusable
          */
-        @SuppressWarnings("ReferenceEquality") // a certificate that was replaced is another object
         synchronized boolean refresh() throws IOException {
             byte[] trust = settings.trust().isPresent()
                     ? ports.secrets().read(settings.trust().get())
                     : new byte[0];
             CertificateMaterial own =
                     settings.certificate().map(ports.certificates()::current).orElse(null);
-            boolean expired = ports.clock().millis() > firstExpiry.get();
+            return rebuild(trust, own);
+        }
+
+        /** Certificates also expire while the files are unusable. */
+        synchronized void dropExpired() {
+            try {
+                rebuild(trustRead, shown);
+            } catch (IOException e) {
+                LOG.warn("the previous TLS files of an upstream cannot be used again: {}", e.getMessage());
+            }
+        }
+
+        @SuppressWarnings("ReferenceEquality") // a certificate that was replaced is another object
+        private boolean rebuild(byte[] trust, @Nullable CertificateMaterial own) throws IOException {
+            boolean expired = ports.clock().millis() > firstExpiry.get()
+                    || !anchors.at(ports.clock().instant()).equals(anchors);
             if (context != null && Arrays.equals(trust, trustRead) && own == shown && !expired) {
                 return false;
             }
             boolean waits = settings.certificate().isPresent() && own == null;
-            SslContext next = waits ? null : build(trust, Optional.ofNullable(own), protocol);
+            TrustAnchors trusted =
+                    !waits && settings.verify() && settings.trust().isPresent()
+                            ? TrustAnchors.of(parseAnchors(trust), ports.clock().instant())
+                            : TrustAnchors.NONE;
+            SslContext next = waits ? null : build(trusted.valid(), Optional.ofNullable(own), protocol);
             http1 = waits || protocol != UpstreamProtocol.AUTO
                     ? next
-                    : build(trust, Optional.ofNullable(own), UpstreamProtocol.HTTP_1_1);
+                    : build(trusted.valid(), Optional.ofNullable(own), UpstreamProtocol.HTTP_1_1);
             firstExpiry.set(Long.MAX_VALUE);
             boolean changed = context != next;
             trustRead = trust;
+            anchors = trusted;
             shown = own;
             context = next;
             return changed;
         }
 
-        private SslContext build(byte[] trust, Optional<CertificateMaterial> own, UpstreamProtocol offered)
+        private SslContext build(
+                List<X509Certificate> trusted, Optional<CertificateMaterial> own, UpstreamProtocol offered)
                 throws IOException {
             SslContextBuilder builder = SslContextBuilder.forClient()
                     // Contexts are few and engines long-lived, so the garbage collector frees them.
@@ -247,11 +272,13 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                             settings.verify() && settings.names().isEmpty() && !irregular ? "HTTPS" : null);
             if (!settings.verify()) {
                 builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            } else if (settings.trust().isPresent() && trusted.isEmpty()) {
+                // An empty list would select the system's authorities.
+                builder.trustManager(new RejectAllTrustManager());
             } else if (settings.names().isPresent() || irregular) {
-                builder.trustManager(BackendNamesTrust.of(
-                        settings.names().orElse(null), settings.trust().isPresent() ? anchors(trust) : List.of()));
+                builder.trustManager(BackendNamesTrust.of(settings.names().orElse(null), trusted));
             } else if (settings.trust().isPresent()) {
-                builder.trustManager(anchors(trust));
+                builder.trustManager(trusted);
             }
             own.ifPresent(material -> builder.keyManager(material.key(), material.chain()));
             try {
@@ -279,7 +306,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                     });
         }
 
-        private List<X509Certificate> anchors(byte[] trust) throws IOException {
+        private List<X509Certificate> parseAnchors(byte[] trust) throws IOException {
             try {
                 return ClientTrust.parseAnchors(trust);
             } catch (IOException e) {

@@ -9,6 +9,7 @@ import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CRL;
@@ -18,6 +19,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECKey;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -33,31 +35,38 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts client certificates that chain to a CA in the trust file, permit client authentication, are within their
+ * Accepts client certificates that chain to an unexpired CA in the trust file, permit client authentication, are within their
  * validity period and are not revoked. Immutable.
  */
 final class ClientTrust extends RejectAllTrustManager {
     private final X509ExtendedTrustManager chains;
+    private final TrustAnchors authorities;
     private final Set<X509Certificate> anchors;
     private final InstantSource clock;
     private final RevokedCertificates revoked;
+    private final byte[] filesDigest;
     private final byte[] digest;
 
     /** Whether handshakes succeed with any certificate, which is then checked by {@link #ignores}. */
     private final boolean lenient;
 
     private ClientTrust(
-            X509ExtendedTrustManager chains,
+            TrustAnchors authorities,
             RevokedCertificates revoked,
-            byte[] digest,
+            byte[] filesDigest,
             boolean lenient,
             InstantSource clock) {
         this.clock = clock;
         this.lenient = lenient;
-        this.chains = chains;
+        this.authorities = authorities;
+        this.chains = chains(authorities.valid());
         this.anchors = new HashSet<>(Arrays.asList(chains.getAcceptedIssuers()));
         this.revoked = revoked;
-        this.digest = digest;
+        this.filesDigest = filesDigest;
+        int expired = authorities.all().size() - authorities.valid().size();
+        this.digest = expired == 0
+                ? filesDigest
+                : digest(filesDigest, Integer.toString(expired).getBytes(StandardCharsets.US_ASCII));
     }
 
     /**
@@ -73,11 +82,26 @@ final class ClientTrust extends RejectAllTrustManager {
                 ? named(terms.crl().get(), () -> RevokedCertificates.parse(crlText, anchors))
                 : RevokedCertificates.UNKNOWN;
         return new ClientTrust(
-                chains(revoked.remaining(anchors)),
+                TrustAnchors.of(revoked.remaining(anchors), clock.instant()),
                 revoked,
                 digest(anchorText, crlText),
                 terms.mode() == ListenerTls.Mode.OPTIONAL_UNVERIFIED,
                 clock);
+    }
+
+    /** With the same contents of the files, and without the authorities that have expired since. */
+    ClientTrust withoutExpired() {
+        TrustAnchors now = authorities.at(clock.instant());
+        return now.equals(authorities) ? this : new ClientTrust(now, revoked, filesDigest, lenient, clock);
+    }
+
+    /** Expired authorities count, so that an expiry does not change the listener's engine. */
+    boolean hasEd25519Authority() {
+        return authorities.all().stream().anyMatch(authority -> authority.getPublicKey() instanceof EdECKey);
+    }
+
+    boolean isLenient() {
+        return lenient;
     }
 
     private interface Step<T> {
@@ -106,14 +130,14 @@ final class ClientTrust extends RejectAllTrustManager {
     private static byte[] digest(byte[]... texts) {
         MessageDigest digest = Sha256.digest();
         for (byte[] text : texts) {
-            digest.update(Integer.toString(text.length).getBytes(java.nio.charset.StandardCharsets.US_ASCII));
+            digest.update(Integer.toString(text.length).getBytes(StandardCharsets.US_ASCII));
             digest.update((byte) ':');
             digest.update(text);
         }
         return digest.digest();
     }
 
-    /** A digest of the trust files, equal on all nodes. Sessions established under other files are not resumed. */
+    /** A digest of the trust files and the number of expired authorities, equal on all nodes. Sessions established under another are not resumed. */
     byte[] digest() {
         return digest.clone();
     }
@@ -140,16 +164,12 @@ final class ClientTrust extends RejectAllTrustManager {
     boolean stillAccepts(List<X509Certificate> chain) {
         Instant now = clock.instant();
         try {
-            revoked.check(chain, now);
+            checkLists(chain, now);
         } catch (CertificateException e) {
             return false;
         }
-        return !isExpired(chain.get(0), now)
-                && (chain.stream().noneMatch(one -> isExpired(one, now)) || isValid(chain));
-    }
-
-    private static boolean isExpired(X509Certificate certificate, Instant now) {
-        return now.isAfter(certificate.getNotAfter().toInstant());
+        return !TrustAnchors.isExpired(chain.get(0), now)
+                && (chain.stream().noneMatch(one -> TrustAnchors.isExpired(one, now)) || isValid(chain));
     }
 
     /** Whether a chain that {@code before} has accepted still has its authority, and is on no revocation list. */
@@ -180,13 +200,22 @@ final class ClientTrust extends RejectAllTrustManager {
 
     /** Until when the revocation lists vouch for the chain, in Unix milliseconds. */
     long listEndMillis(List<X509Certificate> chain) {
-        return revoked.endMillis(chain);
+        return revoked.endMillis(chain, authorities.valid());
+    }
+
+    private void checkLists(List<X509Certificate> chain, Instant now) throws CertificateException {
+        if (revoked.hasAnyOf(chain)) {
+            throw new CertificateException("is revoked");
+        }
+        if (now.toEpochMilli() >= listEndMillis(chain)) {
+            throw new CertificateException("its issuer has no current certificate revocation list");
+        }
     }
 
     /** For {@code weir status}: the authorities whose clients are rejected because of a date. */
     List<String> problems() {
         Instant now = clock.instant();
-        List<String> problems = new ArrayList<>();
+        List<String> problems = new ArrayList<>(authorities.problems());
         revoked.byIssuer.forEach((issuer, lists) -> {
             long end = RevokedCertificates.endOf(lists);
             if (end <= now.toEpochMilli()) {
@@ -203,13 +232,13 @@ final class ClientTrust extends RejectAllTrustManager {
             return;
         }
         chains.checkClientTrusted(chain, type, engine);
-        revoked.check(Arrays.asList(chain), clock.instant());
+        checkLists(Arrays.asList(chain), clock.instant());
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
         chains.checkClientTrusted(chain, type);
-        revoked.check(Arrays.asList(chain), clock.instant());
+        checkLists(Arrays.asList(chain), clock.instant());
     }
 
     @Override
@@ -315,33 +344,35 @@ final class ClientTrust extends RejectAllTrustManager {
             return candidates.stream().anyMatch(issuer -> ChainOrder.isIssuer(issuer, certificate));
         }
 
-        /**
-         * @param chain the client's certificate first; the others are checked if their issuer has a CRL
-         * @throws CertificateException if one is revoked or its status is unknown
-         */
-        void check(List<X509Certificate> chain, Instant now) throws CertificateException {
-            if (hasAnyOf(chain)) {
-                throw new CertificateException("is revoked");
-            }
-            if (now.toEpochMilli() >= endMillis(chain)) {
-                throw new CertificateException("its issuer has no current certificate revocation list");
-            }
-        }
-
         boolean hasAnyOf(List<X509Certificate> chain) {
             return !byIssuer.isEmpty()
                     && chain.stream().anyMatch(one -> listsFor(one).stream().anyMatch(list -> list.isRevoked(one)));
         }
 
-        long endMillis(List<X509Certificate> chain) {
+        /** @param chain the client's certificate first; the authorities above it count if their issuer has a CRL */
+        long endMillis(List<X509Certificate> chain, List<X509Certificate> anchors) {
             if (byIssuer.isEmpty()) {
                 return Long.MAX_VALUE;
             }
-            return chain.stream()
+            return withIssuers(chain, anchors).stream()
                     .map(this::listsFor)
                     .filter(lists -> !lists.isEmpty())
                     .mapToLong(RevokedCertificates::endOf)
                     .reduce(endOf(listsFor(chain.get(0))), Math::min);
+        }
+
+        /** Adds the trusted authorities above the chain, which clients need not send. */
+        private static List<X509Certificate> withIssuers(List<X509Certificate> chain, List<X509Certificate> anchors) {
+            List<X509Certificate> path = new ArrayList<>(chain);
+            for (int i = 0; i < path.size(); i++) {
+                X500Principal issuer = path.get(i).getIssuerX500Principal();
+                for (X509Certificate anchor : anchors) {
+                    if (anchor.getSubjectX500Principal().equals(issuer) && !path.contains(anchor)) {
+                        path.add(anchor);
+                    }
+                }
+            }
+            return path;
         }
 
         private List<X509CRL> listsFor(X509Certificate certificate) {

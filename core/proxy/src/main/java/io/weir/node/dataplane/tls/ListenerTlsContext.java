@@ -13,7 +13,6 @@ import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.interfaces.EdECKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -268,18 +267,23 @@ public final class ListenerTlsContext {
         if (before == null) {
             return false;
         }
+        ClientTrust now = reloadTrust(before);
+        if (now.sameAs(before)) {
+            return false;
+        }
+        trust = now;
+        quic = quic == null ? null : newQuicContext();
+        shown.clear(); // rebuild all with the new trust
+
+        LOG.info("listener {}: the CA files for client certificates were reloaded, or a CA has expired", listener);
+        return true;
+    }
+
+    private ClientTrust reloadTrust(ClientTrust before) {
         try {
             ClientTrust now = readTrust();
             trustProblem = null;
-            if (now == null || now.sameAs(before)) {
-                return false;
-            }
-            trust = now;
-            quic = quic == null ? null : newQuicContext();
-            shown.clear(); // rebuild all with the new trust
-
-            LOG.info("listener {}: the CA files for client certificates were reloaded", listener);
-            return true;
+            return now == null ? before : now;
         } catch (IOException e) {
             if (!Objects.equals(trustProblem, e.getMessage())) {
                 LOG.warn(
@@ -288,7 +292,7 @@ public final class ListenerTlsContext {
                         e.getMessage());
             }
             trustProblem = e.getMessage();
-            return false;
+            return before.withoutExpired();
         }
     }
 
@@ -310,9 +314,7 @@ public final class ListenerTlsContext {
     private TlsEngine engine() {
         ClientTrust known = trust;
         boolean ed25519 = known != null
-                && settings.client().flatMap(ListenerTls.Client::ed25519).orElseGet(() -> Stream.of(
-                                known.getAcceptedIssuers())
-                        .anyMatch(authority -> authority.getPublicKey() instanceof EdECKey));
+                && settings.client().flatMap(ListenerTls.Client::ed25519).orElseGet(known::hasEd25519Authority);
         return ed25519 ? TlsEngine.JDK : ports.engine();
     }
 

@@ -39,6 +39,9 @@ public final class TlsConnection {
     private @Nullable SslHandler handler;
     private @Nullable ServerCertificate shown;
     private @Nullable ClientTls client;
+    /** Stands in for {@link #client} while a listener that ignores invalid certificates has no current revocation list for it. */
+    private @Nullable ClientTls anonymous;
+
     private byte[] requestLines = NOTHING;
     private String serverName = "";
     private @Nullable SiteTable sites;
@@ -176,7 +179,17 @@ public final class TlsConnection {
         if (now >= certificateEndMillis) {
             return Standing.EXPIRED;
         }
-        return now >= listEndMillis ? Standing.LIST_EXPIRED : Standing.ADMITTED;
+        if (now < listEndMillis) {
+            return Standing.ADMITTED;
+        }
+        ClientTls known = client;
+        if (known == null || judgedTrust == null || !judgedTrust.isLenient()) {
+            return Standing.LIST_EXPIRED;
+        }
+        if (anonymous == null) {
+            anonymous = new ClientTls(known.protocol(), known.cipher(), serverName, List.of());
+        }
+        return Standing.ADMITTED;
     }
 
     /** Whether the listener would reject the version or the server name of this connection. */
@@ -199,6 +212,7 @@ public final class TlsConnection {
         ListenerTlsContext next = current.forName(serverName);
         outdated |= next != front && !next.admits(known);
         judgedContext = current;
+        anonymous = null;
         front = next;
         ClientTrust trust = next.trust();
         List<X509Certificate> chain = known.clientChain();
@@ -220,7 +234,7 @@ public final class TlsConnection {
 
     /** Null before the handshake is over. */
     public @Nullable ClientTls client() {
-        return client;
+        return anonymous == null ? client : anonymous;
     }
 
     /** Valid after the handshake. */
@@ -230,7 +244,7 @@ public final class TlsConnection {
 
     /** Header lines that forward the client certificate (RFC 9440); empty if it is not forwarded. */
     public byte[] requestLines() {
-        return requestLines;
+        return anonymous == null ? requestLines : NOTHING;
     }
 
     /** Whether HTTP/2 was negotiated; valid after the handshake. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
@@ -241,6 +242,53 @@ class ClientCertificatesTest {
             assertThat(answers(gateway, lowest, "TLSv1.3")).isFalse();
             assertThat(answers(gateway, GOOD, "TLSv1.3")).isEqualTo(withRoot);
             assertThat(open.isAtItsEnd()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void anExpiredAuthorityAdmitsNobodyAndIsReported(boolean readable, @TempDir Path own) throws Exception {
+        TestCa brief = TestCa.root("brief", Duration.ofHours(1));
+        TestCertificate robot = brief.leaf("robot").client().issue();
+        Path trust = Files.writeString(own.resolve("trust.pem"), brief.pem() + CLIENTS.pem());
+        String terms = "client: { mode: required, trust: \"file:%s\" }".formatted(trust);
+        javax.net.ssl.SSLContext sessions = SERVERS.trusting(robot);
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        try (TestGateway gateway = TestGateway.start(
+                        CERTIFICATES.ports(now::get),
+                        Documents.to(backend).tls(terms, "example-com").toString());
+                WireClient open = WireClient.secure(gateway.address("public"), sessions, "example.com");
+                WireClient other =
+                        WireClient.secure(gateway.address("public"), SERVERS.trusting(GOOD), "example.com")) {
+            assertThat(open.get("/").status()).isEqualTo(200);
+            assertThat(other.get("/").status()).isEqualTo(200);
+            if (!readable) {
+                Files.delete(trust);
+            }
+
+            now.set(Instant.now().plus(Duration.ofHours(2)));
+            gateway.plane().refreshTls();
+
+            assertThat(resumes(gateway, sessions, "TLSv1.3")).isFalse();
+            assertThat(answers(gateway, robot, "TLSv1.2")).isFalse();
+            assertThat(open.isAtItsEnd()).isTrue();
+            assertThat(other.get("/").status()).isEqualTo(200);
+            assertThat(answers(gateway, GOOD, "TLSv1.3")).isTrue();
+            assertThat(gateway.plane().tlsProblems()).anyMatch(one -> one.contains("CN=brief in trust expired at"));
+        }
+    }
+
+    @Test
+    void anExpiredListAboveATrustedIntermediateRejectsClientsThatDoNotSendIt(@TempDir Path own) throws Exception {
+        Path trust = Files.writeString(own.resolve("trust.pem"), CLIENTS.pem() + pem(MIDDLE));
+        Path list =
+                Files.writeString(own.resolve("crl.pem"), Files.readString(folder.resolve("old.pem")) + MIDDLE.crl());
+        String terms = "client: { mode: required, trust: \"file:%s\", crl: \"file:%s\" }".formatted(trust, list);
+        try (TestGateway gateway = TestGateway.start(
+                CERTIFICATES.ports(),
+                Documents.to(backend).tls(terms, "example-com").toString())) {
+            assertThat(answers(gateway, BELOW, "TLSv1.3")).isFalse();
+            assertThat(answers(gateway, alone(BELOW), "TLSv1.3")).isFalse();
         }
     }
 
