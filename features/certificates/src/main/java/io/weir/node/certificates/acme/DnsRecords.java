@@ -22,10 +22,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -95,7 +97,7 @@ final class DnsRecords implements AutoCloseable {
         Name name = Name.fromString(record.name);
         Name zone = server.zone().isPresent()
                 ? Name.fromString(absolute(server.zone().get()))
-                : zoneOf(name, resolver);
+                : zoneOf(name, false, resolver);
         resolver.setTSIGKey(new TSIG(
                 Name.fromString(absolute(server.algorithm())),
                 Name.fromString(absolute(server.key())),
@@ -130,16 +132,41 @@ final class DnsRecords implements AutoCloseable {
         return NamedFiles.decodeAny(secrets.read(secret)).strip();
     }
 
-    /** A server names the zone in its reply, whether the name exists or not (RFC 2308 §3). */
-    private static Name zoneOf(Name name, SimpleResolver resolver) throws IOException {
-        Message reply = send(resolver, Message.newQuery(org.xbill.DNS.Record.newRecord(name, Type.SOA, DClass.IN)));
-        return Stream.of(Section.ANSWER, Section.AUTHORITY)
+    /**
+     * A server names the zone in its reply, whether the name exists or not (RFC 2308 §3). It does not if a wildcard
+     * supplies a CNAME that leads out of the zone. The new record overrides that wildcard, so the parent's zone applies.
+     *
+     * @param isParent whether the name is above the record, so that a CNAME of its own does not delegate the record
+     */
+    private static Name zoneOf(Name name, boolean isParent, SimpleResolver resolver) throws IOException {
+        Message reply = querySoa(name, resolver);
+        Optional<Name> zone = Stream.of(Section.ANSWER, Section.AUTHORITY)
                 .flatMap(section -> reply.getSection(section).stream())
                 .filter(found -> found.getType() == Type.SOA && name.subdomain(found.getName()))
                 .map(found -> found.getName())
-                .findFirst()
-                .orElseThrow(() -> new IOException("the server has no zone for it (" + Rcode.string(reply.getRcode())
-                        + "); set zone, or alias if it is delegated"));
+                .findFirst();
+        if (zone.isPresent()) {
+            return zone.get();
+        }
+        Optional<Name> target = cnameTarget(reply);
+        if (target.isPresent()
+                && name.labels() > 1
+                && (isParent || target.equals(cnameTarget(querySoa(name.wild(1), resolver))))) {
+            return zoneOf(new Name(name, 1), true, resolver);
+        }
+        throw new IOException("the server has no zone for it (" + Rcode.string(reply.getRcode())
+                + "); set zone, or alias if it is delegated");
+    }
+
+    private static Message querySoa(Name name, SimpleResolver resolver) throws IOException {
+        return send(resolver, Message.newQuery(org.xbill.DNS.Record.newRecord(name, Type.SOA, DClass.IN)));
+    }
+
+    private static Optional<Name> cnameTarget(Message reply) {
+        return reply.getSection(Section.ANSWER).stream()
+                .filter(CNAMERecord.class::isInstance)
+                .map(found -> ((CNAMERecord) found).getTarget())
+                .findFirst();
     }
 
     /** The requests of lego's provider {@code httpreq}, for which adapters exist. */

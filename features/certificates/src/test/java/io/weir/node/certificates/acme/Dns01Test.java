@@ -67,6 +67,8 @@ class Dns01Test {
             @ NS ns
             ns A 127.0.0.1
             _acme-challenge.delegated CNAME challenges
+            _acme-challenge.away CNAME challenges.elsewhere.test.
+            *.apps CNAME balancer.elsewhere.test.
             """);
         Path settings = Files.writeString(
                 folder.resolve("knot.conf"),
@@ -167,6 +169,15 @@ class Dns01Test {
     void anAliasIsWrittenInPlaceOfADelegatedName() throws Exception {
         assertThat(order("'*.delegated.example.test'", "alias: challenges.example.test, " + nameServer("KEY")))
                 .hasSize(1);
+    }
+
+    @Test
+    void aWildcardCnameDoesNotHideTheZone() throws Exception {
+        assertThat(order("'*.apps.example.test', shop.apps.example.test", nameServer("KEY")))
+                .hasSize(2);
+        assertThatThrownBy(() -> order("away.example.test", nameServer("KEY")))
+                .isInstanceOfSatisfying(OrderFailure.class, failure -> assertThat(failure.reason())
+                        .contains("alias if it is delegated"));
     }
 
     @Test
