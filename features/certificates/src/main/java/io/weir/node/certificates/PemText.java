@@ -23,10 +23,11 @@ import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parsed PEM (RFC 7468): certificates and a PKCS #8, PKCS #1 or SEC 1 key. Text between blocks and curve parameters are
+ * Parsed PEM (RFC 7468): certificates and a PKCS #8, PKCS #1 or SEC 1 key. Text between blocks and curve or DH parameters are
  * skipped.
  *
  * @param key null if there is none
@@ -46,7 +47,7 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
     public static PemText read(String text, String what) throws UnusableCertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
         PrivateKey key = null;
-        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(text)))) {
+        try (PEMParser parser = new Parser(NamedFiles.pem(text))) {
             for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
                 if (block instanceof X509CertificateHolder holder) {
                     certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
@@ -96,5 +97,21 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
     @Override
     public String toString() {
         return certificates.size() + " certificates" + (key == null ? "" : " and a key");
+    }
+
+    /** The library rejects DH parameters, which files for HAProxy and Apache often end with. */
+    private static final class Parser extends PEMParser {
+        Parser(String text) {
+            super(new StringReader(text));
+        }
+
+        @Override
+        public @Nullable PemObject readPemObject() throws IOException {
+            PemObject block = super.readPemObject();
+            while (block != null && block.getType().endsWith(" PARAMETERS")) {
+                block = super.readPemObject();
+            }
+            return block;
+        }
     }
 }
