@@ -404,7 +404,8 @@ final class WeirNode implements RejoinLoop.Node {
         watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
         node.addWarning(stager::warning);
         node.addWarnings(dataPlane::tlsProblems);
-        node.addWarnings(backendTls::problems);
+        node.addWarnings(
+                () -> backendTls.problems(snapshots.current().document().upstreams()));
         forgetRemoved(own, stored);
         own.beforeLeaving("drain", () -> {
             control.beforeDrain();

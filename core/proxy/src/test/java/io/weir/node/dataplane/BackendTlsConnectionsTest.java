@@ -223,6 +223,10 @@ final class BackendTlsConnectionsTest {
                     .upstream(tls(more + ", profile: modern"))
                     .toString());
             assertThat(client.get("/").problem()).isEqualTo("backend-tls-failed");
+            assertThat(gateway.backendTlsProblems()).singleElement().asString().contains("CN=brief in trust expired");
+
+            gateway.change(Documents.to(backend).toString());
+            assertThat(gateway.backendTlsProblems()).isEmpty();
         }
     }
 

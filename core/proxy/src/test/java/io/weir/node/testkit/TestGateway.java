@@ -370,6 +370,10 @@ public final class TestGateway implements AutoCloseable {
         backendTls.refresh();
     }
 
+    public List<String> backendTlsProblems() {
+        return backendTls.problems(snapshots.current().document().upstreams());
+    }
+
     /** Makes another document live. */
     public void change(String document) {
         stage(document).activate();

@@ -23,14 +23,18 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -91,11 +95,20 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         return context;
     }
 
-    /** For {@code weir status}. Does not block. */
-    public List<String> problems() {
+    /**
+     * For {@code weir status}. Does not block.
+     *
+     * @param live the upstreams in use; the contexts of others remain until they are collected
+     */
+    public List<String> problems(Collection<Upstream> live) {
+        Set<String> secured = live.stream()
+                .flatMap(upstream -> Stream.of(upstream, upstream.forProbes()))
+                .filter(upstream -> upstream.tls().isPresent())
+                .map(Upstream::name)
+                .collect(Collectors.toSet());
         List<String> problems = new ArrayList<>();
         byUpstream.forEach((key, known) -> {
-            UpstreamTlsContext context = known.get();
+            UpstreamTlsContext context = secured.contains(key.upstream) ? known.get() : null;
             String problem = context == null ? null : context.problem;
             if (problem != null) {
                 problems.add("upstream " + key.upstream
