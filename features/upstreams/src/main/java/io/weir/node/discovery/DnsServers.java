@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.xbill.DNS.Cache;
@@ -176,6 +177,13 @@ final class DnsServers {
         Server(InetSocketAddress address) {
             super(address);
             setTimeout(TIMEOUT);
+            setIoClientFactory(new DnsSockets());
+        }
+
+        /** Stays in this thread, because the repetition of a truncated query blocks too. */
+        @Override
+        public CompletionStage<Message> sendAsync(Message query) {
+            return sendAsync(query, Runnable::run);
         }
 
         @Override

@@ -26,11 +26,15 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -438,6 +442,43 @@ class ClusterDnsTest {
             DnsClient client = new DnsClient(List.of(lame.address(), old.address()), Optional.empty());
 
             assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+        }
+    }
+
+    @Test
+    void repeatsAQueryWithoutEdnsAfterAReplyWithoutTheQuestion() throws IOException {
+        try (TestDns old = new TestDns()) {
+            old.serve("app.test. 1 A 127.0.0.2");
+            old.edit((query, reply) -> {
+                if (query.getOPT() != null) {
+                    reply.removeAllRecords(Section.QUESTION);
+                    reply.removeAllRecords(Section.ANSWER);
+                    reply.getHeader().setRcode(Rcode.FORMERR);
+                }
+            });
+            DnsClient client = new DnsClient(List.of(old.address()), Optional.empty());
+
+            assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+        }
+    }
+
+    @Test
+    void concurrentLookUpsWorkWithAServerThatClosesTcpAfterEachReply() throws Exception {
+        try (TestDns server = new TestDns()) {
+            server.serve(IntStream.rangeClosed(1, 60)
+                    .mapToObj(i -> "app.test. 1 A 127.0.1." + i)
+                    .toArray(String[]::new));
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+            Callable<Integer> lookUp =
+                    () -> client.lookUp("app.test.").addresses().size();
+            ExecutorService threads = Executors.newFixedThreadPool(4);
+            try {
+                for (var found : threads.invokeAll(Collections.nCopies(100, lookUp))) {
+                    assertThat(found.get()).isEqualTo(60);
+                }
+            } finally {
+                threads.shutdownNow();
+            }
         }
     }
 
