@@ -325,6 +325,19 @@ final class TcpOnTheWireTest {
         }
     }
 
+    @Test
+    void fullEndpointsDoNotCountAsAttempts() {
+        String fields = ", limits: { connections: 1 }, balance: first, retry: { attempts: 0 }";
+        try (TestBackend one = TestBackend.playing(ECHO);
+                TestBackend other = TestBackend.playing(ECHO);
+                TestGateway gateway = TestGateway.start(document("", fields, one.address(), other.address()));
+                WireClient first = gateway.client().send("x");
+                WireClient second = gateway.client().send("x")) {
+            assertThat(first.bytes(1) + second.bytes(1)).isEqualTo("xx");
+            assertThat(isRefused(gateway)).isTrue();
+        }
+    }
+
     private static EndedTcp ended1(TestGateway gateway) {
         Await.until(() -> "one has ended", () -> gateway.endedTcp().size() == 1);
         return gateway.endedTcp().get(0);

@@ -48,6 +48,7 @@ final class TcpAttempts {
     private long excluded;
     private int failures;
     private int otherAddresses;
+    private int skipped;
     private int begun;
     /** What remains of the connect timeout after the time for a failover. */
     private long restToConnectNanos;
@@ -170,7 +171,7 @@ final class TcpAttempts {
         endpoint = target;
         begun++;
         if (!traffic.pools().tryOpen(upstream, target)) {
-            retry(target, TcpCloseReason.OVERLOADED);
+            skip(target);
             return;
         }
         loop.counters().begun(target.status());
@@ -189,6 +190,17 @@ final class TcpAttempts {
             failed(attempt, TcpCloseReason.CONNECT_FAILED);
         } else {
             attempt.begin(tls, context);
+        }
+    }
+
+    /** A full endpoint was not tried, so it does not count against {@code retry.attempts}. */
+    private void skip(EndpointPlan full) {
+        reason = TcpCloseReason.OVERLOADED;
+        excluded |= upstream.bit(full);
+        if (++skipped < Math.min(upstream.endpoints().length, Long.SIZE)) {
+            next();
+        } else {
+            connection.onUnreachable(reason);
         }
     }
 
