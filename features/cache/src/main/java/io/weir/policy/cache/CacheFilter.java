@@ -188,7 +188,7 @@ public final class CacheFilter implements Filter {
         if (exchange.head().method() == Method.HEAD) {
             return head(exchange, asked, stored, why);
         }
-        boolean asksAbout = stored != null && stored.head().hasValidator();
+        boolean asksAbout = stored != null && stored.head().canBeRevalidated();
         boolean waitable = !asked.control().noStore()
                 && !store.isPassing(asked.coalescingKey())
                 && (stored == null || !stored.isAlwaysRevalidated());
@@ -233,7 +233,7 @@ public final class CacheFilter implements Filter {
             @Nullable PendingFetch flight,
             @Nullable CachedResponse stored,
             String why) {
-        boolean asksAbout = stored != null && stored.head().hasValidator();
+        boolean asksAbout = stored != null && stored.head().canBeRevalidated();
         PendingFetch own = asked.conditional() && !asksAbout ? null : flight;
         if (flight != null && own == null) {
             store.complete(flight);

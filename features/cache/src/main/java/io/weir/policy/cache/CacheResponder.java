@@ -266,7 +266,7 @@ final class CacheResponder {
         }
 
         private static ServedResponse one(CachedResponse stored, ByteRanges.Part part, long whole) {
-            List<Line> lines = without(stored, "content-length");
+            List<Line> lines = without(stored, "content-length", "content-range");
             lines.add(new Line("Content-Range", contentRange(part, whole)));
             lines.add(new Line("Content-Length", Long.toString(part.length())));
             return new ServedResponse(
@@ -287,7 +287,7 @@ final class CacheResponder {
             }
             pieces.add(text("\r\n--" + boundary + "--\r\n"));
             PartsBody body = new PartsBody(stored.body(), pieces);
-            List<Line> lines = without(stored, "content-length", "content-type");
+            List<Line> lines = without(stored, "content-length", "content-range", "content-type");
             lines.add(new Line("Content-Type", "multipart/byteranges; boundary=" + boundary));
             lines.add(new Line("Content-Length", Long.toString(body.length())));
             return new ServedResponse(StoredHead.bytes(206, "Partial Content", lines), body, 0, body.length());

@@ -208,7 +208,12 @@ record StoredHead(
                 || control.privateFields().contains(name);
     }
 
-    boolean hasValidator() {
+    /** A 304 stands for a successful response (RFC 9110 §13.2.1), so it cannot confirm an error or a redirect. */
+    boolean canBeRevalidated() {
+        return status / 100 == 2 && hasValidator();
+    }
+
+    private boolean hasValidator() {
         return !etag.isEmpty() || times.lastModified() != HttpDate.NONE;
     }
 

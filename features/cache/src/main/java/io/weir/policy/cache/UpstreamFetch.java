@@ -80,7 +80,7 @@ final class UpstreamFetch implements ResponseObserver {
             request.request().removeClientHeader(CacheRequest.RANGE);
             request.request().removeClientHeader(CacheRequest.IF_RANGE);
         }
-        if (known == null || !known.head().hasValidator()) {
+        if (known == null || !known.head().canBeRevalidated()) {
             return;
         }
         request.request().removeClientHeader(CacheRequest.IF_NONE_MATCH);
@@ -93,9 +93,9 @@ final class UpstreamFetch implements ResponseObserver {
         return head.indexOf(CacheRequest.RANGE, 0) >= 0 || head.indexOf(CacheRequest.IF_RANGE, 0) >= 0;
     }
 
-    /** The conditional header lines; empty if there is no validator. */
+    /** The conditional header lines; empty if the response cannot be revalidated. */
     static String conditions(@Nullable CachedResponse known) {
-        if (known == null) {
+        if (known == null || !known.head().canBeRevalidated()) {
             return "";
         }
         String etag = known.head().etag();
@@ -108,7 +108,7 @@ final class UpstreamFetch implements ResponseObserver {
     public boolean onHead(ParsedResponse parsed, FilterContext context) {
         StoredHead arrived = StoredHead.of(parsed, store.clock.millis() / 1000);
         CachedResponse known = stale;
-        if (known != null && arrived.status() == 304 && known.head().hasValidator()) {
+        if (known != null && arrived.status() == 304 && known.head().canBeRevalidated()) {
             onNotModified(known, arrived, context);
             return true;
         }
@@ -185,7 +185,7 @@ final class UpstreamFetch implements ResponseObserver {
                 asked.authorized(),
                 arrived.setsCookie(),
                 store.rule().isBeyondKey(arrived.vary()),
-                arrived.hasValidator());
+                arrived.canBeRevalidated());
         return Storability.of(asked.control(), response, store.lifetime(arrived));
     }
 
@@ -328,7 +328,7 @@ final class UpstreamFetch implements ResponseObserver {
             StoredHead arrived = StoredHead.of(parsed, store.clock.millis() / 1000);
             CachedResponse stale = known;
             boolean confirms =
-                    arrived.status() == 304 && stale != null && stale.head().hasValidator();
+                    arrived.status() == 304 && stale != null && stale.head().canBeRevalidated();
             if (confirms) {
                 return fetch.onHead(parsed, context);
             }
@@ -338,7 +338,7 @@ final class UpstreamFetch implements ResponseObserver {
             int status = arrived.status();
             if (stale != null && (status == 404 || status == 410 || status == 200 && !isSame(stale, arrived))) {
                 store.drop(stale);
-            } else if (stale != null && status == 200 && arrived.hasValidator()) {
+            } else if (stale != null && status == 200 && arrived.canBeRevalidated()) {
                 // Without a validator the body may have changed, and a monitor that sends HEAD would keep it for ever.
                 fetch.renew(stale, arrived, context);
             }

@@ -341,6 +341,21 @@ final class CachePartsTest {
         }
     }
 
+    /** The date is that of the error page, so a backend would confirm it for any older file that has returned. */
+    @Test
+    void aStaleErrorIsFetchedAgainWithoutConditions() {
+        String error = "HTTP/1.1 404 Not Found\r\nCache-Control: max-age=60\r\nETag: \"e\"\r\nLast-Modified: " + DATE
+                + "\r\nContent-Length: 0\r\n\r\n";
+        try (Scene scene = Scene.of(request -> error)) {
+            scene.client.get("/");
+
+            assertThat(scene.client.get("/", "Cache-Control: no-cache\r\n").status())
+                    .isEqualTo(404);
+            assertThat(scene.asked().get(1).values("If-Modified-Since")).isEmpty();
+            assertThat(scene.asked().get(1).values("If-None-Match")).isEmpty();
+        }
+    }
+
     @Test
     void headOfWhatIsNotStoredIsTheBackends() {
         try (Scene scene = Scene.of(request ->
@@ -351,6 +366,17 @@ final class CachePartsTest {
             assertThat(head.field("Cache-Status")).contains("weir; fwd=uri-miss");
             scene.head("/a", "");
             assertThat(scene.asked().stream().map(WireMessage::method)).containsExactly("HEAD", "HEAD");
+        }
+    }
+
+    @Test
+    void aContentRangeOfTheWholeResponseIsNotKeptInItsParts() {
+        try (Scene scene =
+                Scene.of(request -> answer("Cache-Control: max-age=60\r\nContent-Range: bytes 0-999/1000\r\n", BODY))) {
+            assertThat(scene.client.get("/", "Range: bytes=0-9\r\n").values("Content-Range"))
+                    .containsExactly("bytes 0-9/1000");
+            assertThat(scene.client.get("/", "Range: bytes=0-9,900-\r\n").values("Content-Range"))
+                    .isEmpty();
         }
     }
 
