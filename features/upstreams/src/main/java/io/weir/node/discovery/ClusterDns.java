@@ -145,7 +145,8 @@ public final class ClusterDns implements HostResolver {
         region = Members.configuredRegion(Members.of(system).self());
         client = new DnsClient(
                 settings.servers(),
-                Optional.ofNullable(System.getProperty("jdk.net.hosts.file")).map(Path::of));
+                Optional.ofNullable(System.getProperty("jdk.net.hosts.file")).map(Path::of),
+                () -> NodeScope.clock(system).nanos());
         lookups = new ThreadPoolExecutor(
                 THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("weir-dns"));
         lookups.allowCoreThreadTimeOut(true);

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ final class DnsClient {
     private final List<HostPort> servers;
     private final Optional<Path> javaHosts;
     private final Path resolvConf;
+    private final LongSupplier clockNanos;
     private @Nullable DnsServers resolver;
     /** The text of {@link #resolvConf} when the resolver was made. */
     private String resolvConfText = "";
@@ -52,12 +54,13 @@ final class DnsClient {
     record Result(List<Address> addresses, long ttlSeconds) {}
 
     /** @param javaHosts {@code jdk.net.hosts.file}. As in the JDK, it replaces the system's hosts file and the system's servers */
-    DnsClient(List<HostPort> servers, Optional<Path> javaHosts) {
-        this(servers, javaHosts, Path.of("/etc/resolv.conf"));
+    DnsClient(List<HostPort> servers, Optional<Path> javaHosts, LongSupplier clockNanos) {
+        this(servers, javaHosts, Path.of("/etc/resolv.conf"), clockNanos);
     }
 
     /** @param resolvConf the system's settings are read again when this file changes */
-    DnsClient(List<HostPort> servers, Optional<Path> javaHosts, Path resolvConf) {
+    DnsClient(List<HostPort> servers, Optional<Path> javaHosts, Path resolvConf, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.resolvConf = resolvConf;
         this.servers = servers;
         this.javaHosts = javaHosts;
@@ -178,7 +181,8 @@ final class DnsClient {
                                     .map(server -> new InetSocketAddress(server.host(), server.port()))
                                     .toList(),
                     system.searchPath(),
-                    system.ndots());
+                    system.ndots(),
+                    clockNanos);
         }
         return resolver;
     }

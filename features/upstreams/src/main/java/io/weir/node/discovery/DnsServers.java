@@ -44,10 +44,6 @@ final class DnsServers {
     /** When each server last failed to reply. */
     private final Map<InetSocketAddress, Long> silentNanos = new ConcurrentHashMap<>();
 
-    DnsServers(List<InetSocketAddress> addresses, List<Name> search, int ndots) {
-        this(addresses, search, ndots, System::nanoTime);
-    }
-
     DnsServers(List<InetSocketAddress> addresses, List<Name> search, int ndots, LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
         this.addresses = addresses;
@@ -134,7 +130,7 @@ final class DnsServers {
         // Further rounds are for lost datagrams.
         for (int i = 0; i < addresses.size() || (!replied && !addresses.isEmpty() && i < MIN_ATTEMPTS); i++) {
             InetSocketAddress address = order.get(i % order.size());
-            Server server = new Server(address);
+            Server server = new Server(address, clockNanos);
             Lookup lookup = new Lookup(name, type);
             lookup.setResolver(server);
             lookup.setCache(cache);
@@ -174,10 +170,10 @@ final class DnsServers {
         /** It has sent an empty reply, but cannot know whether there are records. */
         boolean lame;
 
-        Server(InetSocketAddress address) {
+        Server(InetSocketAddress address, LongSupplier clockNanos) {
             super(address);
             setTimeout(TIMEOUT);
-            setIoClientFactory(new DnsSockets());
+            setIoClientFactory(new DnsSockets(clockNanos));
         }
 
         /** Stays in this thread, because the repetition of a truncated query blocks too. */

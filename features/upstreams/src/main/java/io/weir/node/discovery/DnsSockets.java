@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
@@ -25,6 +26,12 @@ import org.xbill.DNS.io.UdpIoClient;
  * which can die when a server closes a shared TCP connection, and is never replaced. Blocks; thread-safe.
  */
 final class DnsSockets implements IoClientFactory {
+    private final LongSupplier clockNanos;
+
+    DnsSockets(LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+    }
+
     @Override
     public UdpIoClient createOrGetUdpClient() {
         return (local, server, query, data, maxBytes, timeout) -> {
@@ -47,9 +54,8 @@ final class DnsSockets implements IoClientFactory {
         };
     }
 
-    private static byte[] overUdp(InetSocketAddress server, byte[] query, int maxBytes, Duration timeout)
-            throws IOException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    private byte[] overUdp(InetSocketAddress server, byte[] query, int maxBytes, Duration timeout) throws IOException {
+        long deadlineNanos = clockNanos.getAsLong() + timeout.toNanos();
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(server);
             socket.send(new DatagramPacket(query, query.length));
@@ -77,8 +83,8 @@ final class DnsSockets implements IoClientFactory {
         return whole.toWire();
     }
 
-    private static byte[] overTcp(InetSocketAddress server, byte[] query, Duration timeout) throws IOException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    private byte[] overTcp(InetSocketAddress server, byte[] query, Duration timeout) throws IOException {
+        long deadlineNanos = clockNanos.getAsLong() + timeout.toNanos();
         try (Socket socket = new Socket()) {
             socket.connect(server, millisUntil(deadlineNanos));
             socket.getOutputStream()
@@ -92,7 +98,7 @@ final class DnsSockets implements IoClientFactory {
         }
     }
 
-    private static byte[] read(Socket socket, int length, long deadlineNanos) throws IOException {
+    private byte[] read(Socket socket, int length, long deadlineNanos) throws IOException {
         byte[] bytes = new byte[length];
         int position = 0;
         while (position < length) {
@@ -106,8 +112,8 @@ final class DnsSockets implements IoClientFactory {
         return bytes;
     }
 
-    private static int millisUntil(long deadlineNanos) throws SocketTimeoutException {
-        long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+    private int millisUntil(long deadlineNanos) throws SocketTimeoutException {
+        long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clockNanos.getAsLong());
         if (millis <= 0) {
             throw new SocketTimeoutException("the server did not reply in time");
         }

@@ -258,7 +258,7 @@ class ClusterDnsTest {
                     "a.test. 7 A 127.0.0.2",
                     "a.test. 9 AAAA ::1",
                     "b.test. 60 A 127.0.0.3");
-            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime);
             DnsClient.Result found = client.lookUp("srv:_http._tcp.app.test");
             assertThat(found.addresses())
                     .containsExactlyInAnyOrder(
@@ -275,7 +275,7 @@ class ClusterDnsTest {
         Path hosts = Files.writeString(
                 folder.resolve("hosts"),
                 "127.0.0.2\tother APP # one\r\n127.0.0.3 app\n# 127.0.0.4 app\n127.0.0.5 apple\n");
-        DnsClient client = new DnsClient(List.of(), Optional.of(hosts));
+        DnsClient client = new DnsClient(List.of(), Optional.of(hosts), System::nanoTime);
         assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.2", "127.0.0.3");
         Files.writeString(hosts, "127.0.0.6 app");
         assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.6");
@@ -288,7 +288,7 @@ class ClusterDnsTest {
                     .mapToObj(i -> "app.test. 1 A 127.0.1." + i)
                     .toArray(String[]::new));
 
-            assertThat(new DnsClient(List.of(server.address()), Optional.empty())
+            assertThat(new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime)
                             .lookUp("app.test")
                             .addresses())
                     .hasSize(40);
@@ -301,7 +301,8 @@ class ClusterDnsTest {
                 TestDns second = new TestDns()) {
             first.fail();
             second.serve("app.test. 1 A 127.0.0.2");
-            DnsClient client = new DnsClient(List.of(first.address(), second.address()), Optional.empty());
+            DnsClient client =
+                    new DnsClient(List.of(first.address(), second.address()), Optional.empty(), System::nanoTime);
 
             assertThat(client.lookUp("app.test").addresses()).hasSize(1);
             second.fail();
@@ -353,7 +354,8 @@ class ClusterDnsTest {
             DnsServers servers = new DnsServers(
                     List.of(new InetSocketAddress("127.0.0.1", server.address().port())),
                     List.of(Name.fromString("corp.test.")),
-                    5);
+                    5,
+                    System::nanoTime);
 
             assertThat(servers.query("_http._tcp.app.test", Type.SRV, new Cache()))
                     .hasSize(1);
@@ -369,7 +371,8 @@ class ClusterDnsTest {
             DnsServers servers = new DnsServers(
                     List.of(new InetSocketAddress("127.0.0.1", server.address().port())),
                     List.of(Name.fromString("one."), Name.fromString("two.")),
-                    1);
+                    1,
+                    System::nanoTime);
 
             for (String name : List.of("a", "b")) {
                 assertThat(servers.addresses(name, new Cache()))
@@ -393,7 +396,7 @@ class ClusterDnsTest {
         try (TestDns server = new TestDns()) {
             server.serve("four.test. 1 A 127.0.0.2", "six.test. 1 AAAA ::1");
             failFor(server, question -> question.getType() == Type.AAAA);
-            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime);
 
             assertThat(client.lookUp("four.test").addresses()).hasSize(1);
             assertThatThrownBy(() -> client.lookUp("six.test")).hasMessageContaining("SERVFAIL");
@@ -406,7 +409,7 @@ class ClusterDnsTest {
             String a = "_a._tcp.test. 1 SRV 0 1 80 a.test.";
             String b = "_a._tcp.test. 1 SRV 0 1 80 b.test.";
             server.serve(a, b, "a.test. 1 A 127.0.0.2", "b.test. 1 A 127.0.0.3");
-            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime);
             Map<String, DnsClient.Target> targets = new HashMap<>();
             client.lookUp("srv:_a._tcp.test", targets);
 
@@ -439,7 +442,8 @@ class ClusterDnsTest {
                     reply.getHeader().setRcode(Rcode.FORMERR);
                 }
             });
-            DnsClient client = new DnsClient(List.of(lame.address(), old.address()), Optional.empty());
+            DnsClient client =
+                    new DnsClient(List.of(lame.address(), old.address()), Optional.empty(), System::nanoTime);
 
             assertThat(client.lookUp("app.test").addresses()).hasSize(1);
         }
@@ -456,7 +460,7 @@ class ClusterDnsTest {
                     reply.getHeader().setRcode(Rcode.FORMERR);
                 }
             });
-            DnsClient client = new DnsClient(List.of(old.address()), Optional.empty());
+            DnsClient client = new DnsClient(List.of(old.address()), Optional.empty(), System::nanoTime);
 
             assertThat(client.lookUp("app.test").addresses()).hasSize(1);
         }
@@ -468,7 +472,7 @@ class ClusterDnsTest {
             server.serve(IntStream.rangeClosed(1, 60)
                     .mapToObj(i -> "app.test. 1 A 127.0.1." + i)
                     .toArray(String[]::new));
-            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime);
             Callable<Integer> lookUp =
                     () -> client.lookUp("app.test.").addresses().size();
             ExecutorService threads = Executors.newFixedThreadPool(4);
@@ -486,7 +490,7 @@ class ClusterDnsTest {
     @Test
     void readsTheSettingsOfTheSystemAgainWhenTheirFileChanges() throws IOException {
         Path file = folder.resolve("resolv.conf");
-        DnsClient client = new DnsClient(List.of(), Optional.empty(), file);
+        DnsClient client = new DnsClient(List.of(), Optional.empty(), file, System::nanoTime);
         try (TestDns first = new TestDns();
                 TestDns second = new TestDns()) {
             for (TestDns server : List.of(first, second)) {
