@@ -25,10 +25,14 @@ import io.weir.node.testkit.GrpcBackend;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestGateway;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.grpc.GrpcCode;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -306,6 +310,8 @@ final class GrpcOnTheWireTest {
     void callsMayBeEmptyCancelledInBetweenOrUnknown() {
         try (GrpcBackend backend = new GrpcBackend(text -> text);
                 TestGateway gateway = TestGateway.start(to(backend.address()).toString())) {
+            Queue<GrpcCode> codes = new ConcurrentLinkedQueue<>();
+            gateway.observe(record -> Optional.ofNullable(record.grpcCode).ifPresent(codes::add));
             ManagedChannel channel = channel(gateway);
             try {
                 Responses empty = new Responses();
@@ -320,6 +326,7 @@ final class GrpcOnTheWireTest {
                 assertThat(cancelled.next()).isEqualTo("echo a");
                 call.cancel("enough", null);
                 assertThat(cancelled.next()).contains("CANCELLED");
+                Await.until(() -> "recorded as cancelled: " + codes, () -> codes.contains(GrpcCode.CANCELLED));
 
                 StatusRuntimeException unknown = catchThrowableOfType(
                         StatusRuntimeException.class,

@@ -813,7 +813,7 @@ public final class Exchange {
 
         record.protocol = context.protocol();
         record.tls = context.tls();
-        record.grpcCode = call.code();
+        record.grpcCode = call.codeAfter(record.reset);
         record.mcpCall = context.attached(McpCall.class);
         record.model = context.attached(ModelUse.class);
         record.callTarget = changes.ownTarget;

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.state.ExchangeRecord.Reset;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcFrameScanner;
 import io.weir.protocol.grpc.GrpcMessage;
@@ -277,5 +278,12 @@ final class GrpcCall {
     @Nullable
     GrpcCode code() {
         return code == null && responding ? GrpcCode.UNKNOWN : code;
+    }
+
+    /** Like {@link #code}, but a response that the client has left is CANCELLED: its status is not missing by a server's fault. */
+    @Nullable
+    GrpcCode codeAfter(@Nullable Reset reset) {
+        boolean byClient = reset == Reset.CLIENT_CLOSED || reset == Reset.CLIENT_STALLED;
+        return byClient && code == null && responding ? GrpcCode.CANCELLED : code();
     }
 }
