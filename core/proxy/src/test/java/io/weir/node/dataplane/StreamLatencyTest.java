@@ -10,11 +10,32 @@ import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("wire")
 class StreamLatencyTest {
+    @Test
+    void theSizeOfAStreamLacksTheFramingOfItsChunks() throws Exception {
+        CompletableFuture<Void> headSeen = new CompletableFuture<>();
+        CompletableFuture<Long> counted = new CompletableFuture<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nab");
+                    headSeen.join();
+                    connection.write("c\r\n2\r\nde\r\n0\r\n\r\n");
+                });
+                TestGateway gateway = TestGateway.single(Documents.to(backend).toString());
+                WireClient client = gateway.client()) {
+            gateway.observe(record -> counted.complete(record.bytesOut));
+            client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").head();
+            headSeen.complete(null);
+
+            assertThat(counted.get(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo(5);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "text/event-stream, Connection: close, head",

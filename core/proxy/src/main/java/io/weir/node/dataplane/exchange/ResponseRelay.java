@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.protocol.http.ParsedResponse;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,9 @@ final class ResponseRelay {
 
     private ResponseLength responseLength = ResponseLength.KNOWN;
 
+    private boolean chunked;
+    private @Nullable BodyReader chunks;
+
     ResponseRelay(Exchange exchange) {
         this.exchange = exchange;
     }
@@ -55,7 +59,12 @@ final class ResponseRelay {
     boolean sendHead(
             ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         WatchedResponse watch = exchange.response.watched;
-        exchange.record.bytesOut = length;
+        chunked = framing == BodyReader.Framing.CHUNKED;
+        if (chunked) {
+            chunks().beginResponse(head.headers(), false);
+        }
+        exchange.record.bytesOut = 0;
+        count(in, start, length);
         try {
             exchange.client().sendHead(head, framing, in, start, length, ended);
         } catch (OutOfMemoryError e) {
@@ -69,7 +78,7 @@ final class ResponseRelay {
 
     /** Returns false if no buffer could be allocated for the client. */
     boolean sendPart(ByteBuf in, int start, int length, boolean ended) {
-        exchange.record.bytesOut += length;
+        count(in, start, length);
         try {
             exchange.client().sendPart(in, start, length, ended);
         } catch (OutOfMemoryError e) {
@@ -80,6 +89,25 @@ final class ResponseRelay {
             watch.data(in, start, length, ended);
         }
         return true;
+    }
+
+    /** The parts of a chunked body include its framing, which does not count. */
+    private void count(ByteBuf in, int start, int length) {
+        if (!chunked) {
+            exchange.record.bytesOut += length;
+        } else if (length > 0) {
+            int read = in.readerIndex();
+            chunks().read(in.readerIndex(start), null);
+            in.readerIndex(read);
+            exchange.record.bytesOut = chunks().data();
+        }
+    }
+
+    private BodyReader chunks() {
+        if (chunks == null) {
+            chunks = new BodyReader();
+        }
+        return chunks;
     }
 
     void sendTrailers(byte[] lines) {
