@@ -1,5 +1,6 @@
 package io.weir.node.discovery;
 
+import io.weir.node.support.DnsSockets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -233,8 +233,9 @@ final class AcmeClient {
     /** All records of dns-01 are written first, so that they spread at the same time. */
     private void proveAll(List<Authorization> all, Login login, Acme terms, Instant bound)
             throws AcmeException, OrderFailure, InterruptedException {
-        try (DnsRecords records =
-                terms.dns().map(dns -> new DnsRecords(dns, secrets, calls)).orElse(null)) {
+        try (DnsRecords records = terms.dns()
+                .map(dns -> new DnsRecords(dns, secrets, calls, clock))
+                .orElse(null)) {
             if (records != null) {
                 for (Authorization authorization : all) {
                     if (authorization.getStatus() != Status.VALID) {

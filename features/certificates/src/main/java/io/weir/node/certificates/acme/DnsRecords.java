@@ -6,6 +6,8 @@ import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
+import io.weir.node.support.DnsSockets;
+import io.weir.node.support.NodeClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,12 +51,14 @@ final class DnsRecords implements AutoCloseable {
     private final DnsUpdates settings;
     private final Secrets secrets;
     private final HttpCalls calls;
+    private final DnsSockets sockets;
     private final List<Txt> added = new ArrayList<>();
 
     /** @param name with a final dot */
     private record Txt(String name, String value) {}
 
-    DnsRecords(DnsUpdates settings, Secrets secrets, HttpCalls calls) {
+    DnsRecords(DnsUpdates settings, Secrets secrets, HttpCalls calls, NodeClock clock) {
+        this.sockets = new DnsSockets(clock::nanos);
         this.calls = calls;
         this.settings = settings;
         this.secrets = secrets;
@@ -92,6 +96,7 @@ final class DnsRecords implements AutoCloseable {
     private void update(DnsUpdates.NameServer server, Txt record, boolean adds) throws IOException {
         SimpleResolver resolver = new SimpleResolver(new InetSocketAddress(
                 InetAddress.getByName(server.server().host()), server.server().port()));
+        resolver.setIoClientFactory(sockets);
         resolver.setTCP(true);
         resolver.setTimeout(TIMEOUT);
         Name name = Name.fromString(record.name);

@@ -196,7 +196,8 @@ class Dns01Test {
         try (DnsRecords zone = new DnsRecords(
                         terms("example.test", nameServer("KEY")).dns().orElseThrow(),
                         secrets,
-                        new OutboundCalls(new TestClock()));
+                        new OutboundCalls(new TestClock()),
+                        new TestClock());
                 TestBackend webhook = TestBackend.answering(request -> {
                     try {
                         JsonNode record = new ObjectMapper().readTree(request.body());

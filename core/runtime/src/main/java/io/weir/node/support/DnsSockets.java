@@ -1,4 +1,4 @@
-package io.weir.node.discovery;
+package io.weir.node.support;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -25,10 +25,10 @@ import org.xbill.DNS.io.UdpIoClient;
  * Sends each query on a socket of its own, in the calling thread. The DNS library's transport has one thread for the whole process,
  * which can die when a server closes a shared TCP connection, and is never replaced. Blocks; thread-safe.
  */
-final class DnsSockets implements IoClientFactory {
+public final class DnsSockets implements IoClientFactory {
     private final LongSupplier clockNanos;
 
-    DnsSockets(LongSupplier clockNanos) {
+    public DnsSockets(LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
     }
 
