@@ -112,6 +112,25 @@ final class HedgeTest {
     }
 
     @Test
+    void sendsNoHedgeToAnEndpointThatWasRemoved() {
+        try (TestBackend removed = holding(new CopyOnWriteArrayList<>());
+                TestBackend added = holding(new CopyOnWriteArrayList<>());
+                TestGateway gateway = gateway(Documents.to(removed).route(SOON + ", timeouts: { response: 200ms }"));
+                WireClient client = gateway.client()) {
+            client.send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx");
+            Await.until(() -> "the first attempt", () -> removed.open() == 1);
+            gateway.change(Documents.to(added)
+                    .route(SOON)
+                    .listener("protocols: [http/1.1, h2c]")
+                    .toString());
+
+            assertThat(client.send("y").answer().status()).isEqualTo(504);
+            Await.until(() -> "the record", () -> !logged.isEmpty());
+            assertThat(logged).doesNotContain("lost", "won");
+        }
+    }
+
+    @Test
     void neverHedgesPostsLargeBodiesOrBeyondTheBudget() {
         try (TestBackend slow = holding(new CopyOnWriteArrayList<>());
                 TestGateway gateway = gateway(

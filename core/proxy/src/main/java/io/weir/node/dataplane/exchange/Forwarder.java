@@ -350,10 +350,15 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         return exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers();
     }
 
-    /** For a hedge; null if there is none. */
+    /** For a hedge; null if there is none, or if a change has removed it or ruled out hedging since the request began. */
     @Nullable
     EndpointPlan otherEndpoint() {
-        return attempts.beside(use.endpoint());
+        EndpointPlan other = attempts.beside(use.endpoint());
+        UpstreamPlan current =
+                loop.snapshots().current().upstreams().get(rules().plan.name());
+        return other != null && current != null && current.model().allowsHedging() && current.bit(other) != 0
+                ? other
+                : null;
     }
 
     /** Sends the request of a hedge. Returns false if the backend's or the client's credentials are lacking. */
