@@ -201,7 +201,7 @@ final class UpstreamReader {
                         + " other weights. With `0`, it gets no new requests.")
                 .integer("weight", 1, 0, 1000);
         boolean backup = fields.about("The endpoint is used after all priorities. On the way to a later"
-                        + " priority, refused HTTP connections do not count as `retry.attempts`.")
+                        + " priority, refused connections do not count as `retry.attempts`.")
                 .flag("backup", false);
         int priority = fields.about("The endpoint is used only while no endpoint with a lower"
                         + " number is healthy, or when those have failed for a request."

@@ -235,6 +235,18 @@ final class TcpOnTheWireTest {
     }
 
     @EveryTransport
+    void reachesTheBackupBehindMoreDeadEndpointsThanAttempts(Transport transport) {
+        try (TestBackend backup = TestBackend.playing(ECHO);
+                TestGateway gateway = TestGateway.start(
+                        transport,
+                        document("", "", DEAD, "127.0.0.1:2", "127.0.0.1:3", "127.0.0.1:4", "BACKUP")
+                                .replace("\"BACKUP\"", "{ address: \"" + backup.address() + "\", backup: true }"));
+                WireClient client = gateway.client().send("x")) {
+            assertThat(client.bytes(1)).isEqualTo("x");
+        }
+    }
+
+    @EveryTransport
     void whereNobodyAnswersTheClientIsReset(Transport transport) {
         try (TestGateway gateway = TestGateway.start(transport, document("", "", DEAD))) {
             assertThat(isRefused(gateway)).isTrue();

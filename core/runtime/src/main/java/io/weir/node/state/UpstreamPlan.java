@@ -121,6 +121,16 @@ public final class UpstreamPlan {
         return 0;
     }
 
+    /** Whether {@code failed} is in another region, or there is a later priority or region to fail over to. */
+    public boolean failsOverFrom(EndpointPlan failed) {
+        for (EndpointPlan other : endpoints()) {
+            if (other.origin().tier() > failed.origin().tier()) {
+                return true;
+            }
+        }
+        return failed.origin().far();
+    }
+
     synchronized void refresh() {
         endpoints = source.get();
     }

@@ -10,7 +10,6 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -252,10 +251,7 @@ final class RetryState {
     private boolean hasBackup(EndpointPlan endpoint) {
         return otherAddresses < Long.SIZE
                 && retries().repeatsAfterConnectFailure()
-                && (endpoint.origin().far()
-                        || Arrays.stream(rules().plan.endpoints())
-                                .anyMatch(other -> other.origin().tier()
-                                        > endpoint.origin().tier()));
+                && rules().plan.failsOverFrom(endpoint);
     }
 
     /** A backend that restarts refuses or drops connections for a moment. With {@code per-try}, a slow attempt is repeated too. */

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Credential;
@@ -78,6 +79,8 @@ final class TcpAttempts {
         final long begunMillis = System.currentTimeMillis();
         private @Nullable Channel channel;
         private @Nullable SslHandler ssl;
+        /** The connection failed without a timeout. */
+        private boolean refused;
 
         Attempt(EndpointPlan target) {
             this.target = target;
@@ -109,6 +112,7 @@ final class TcpAttempts {
                 connecting.channel().close();
             } else if (!connecting.isSuccess()) {
                 boolean own = connecting.cause() instanceof Sockets.NoSocketException;
+                refused = !own && !(connecting.cause() instanceof ConnectTimeoutException);
                 failed(this, own ? TcpCloseReason.OVERLOADED : TcpCloseReason.CONNECT_FAILED);
             } else if (known == null) {
                 UpstreamProxyHeader.send(header, connecting.channel());
@@ -184,6 +188,7 @@ final class TcpAttempts {
         EndpointTls tls = (EndpointTls) target.tls();
         SslContext context = tls == null ? null : tls.current();
         if (target.isUnresolved()) {
+            attempt.refused = true;
             failed(attempt, TcpCloseReason.CONNECT_FAILED);
         } else if (tls != null && context == null) {
             handshakes(target).failed(target, "the client certificate for the upstream is not available");
@@ -212,10 +217,10 @@ final class TcpAttempts {
         if (why != TcpCloseReason.OVERLOADED) {
             record(target, Outcome.UNREACHABLE);
         }
-        retry(target, why);
+        retry(target, why, attempt.refused);
     }
 
-    private void retry(EndpointPlan target, TcpCloseReason why) {
+    private void retry(EndpointPlan target, TcpCloseReason why, boolean refused) {
         reason = why;
         if (why == TcpCloseReason.CONNECT_FAILED
                 && RetryRules.triesOtherAddress(target.origin().addresses(), otherAddresses)) {
@@ -225,8 +230,10 @@ final class TcpAttempts {
             return;
         }
         excluded |= upstream.bit(target);
-        failures++;
-        if (isRetried(failures)) {
+        // Refused connections on the way to a backup or another region do not count as attempts.
+        boolean free =
+                refused && begun <= Long.SIZE && retries.repeatsAfterConnectFailure() && upstream.failsOverFrom(target);
+        if (free || isRetried(++failures)) {
             next();
         } else {
             connection.onUnreachable(why);
