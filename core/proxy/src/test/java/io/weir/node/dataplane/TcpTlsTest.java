@@ -252,6 +252,16 @@ final class TcpTlsTest {
     /** As a client of syslog does. The backend delays its own handshake until the client has left. */
     @EveryTransport
     void dataOfAClientThatEndsTlsBeforeTheBackendIsReachedIsDelivered(Transport transport) throws IOException {
+        sendAndLeave(transport, true);
+    }
+
+    /** As Python's {@code SSLSocket.close} does. */
+    @EveryTransport
+    void dataOfAClientThatClosesWithoutCloseNotifyIsDelivered(Transport transport) throws IOException {
+        sendAndLeave(transport, false);
+    }
+
+    private static void sendAndLeave(Transport transport, boolean closeNotify) throws IOException {
         TestCertificates certificates =
                 new TestCertificates().put("own", CA.leaf("a.org").issue());
         CountDownLatch left = new CountDownLatch(1);
@@ -272,8 +282,13 @@ final class TcpTlsTest {
                         ending(backend, "to: a").replace("endpoints:", "tls: { verify: false }, endpoints:"));
                 HeldSocket socket = new HeldSocket(gateway.address("public"));
                 WireClient client = WireClient.secure(socket, CA.trusting(), "a.org")) {
-            client.send("one line").endOutput();
-            socket.release();
+            client.send("one line");
+            if (closeNotify) {
+                client.endOutput();
+                socket.release();
+            } else {
+                socket.releaseWithFin();
+            }
             assertThat(client.isAtItsEnd()).isTrue();
             left.countDown();
 
@@ -294,6 +309,11 @@ final class TcpTlsTest {
         void release() throws IOException {
             held.writeTo(super.getOutputStream());
             held.reset();
+        }
+
+        void releaseWithFin() throws IOException {
+            release();
+            super.shutdownOutput();
         }
 
         @Override

@@ -58,6 +58,7 @@ final class SniRouter {
             known.failed(handshake.cause());
             connection.reject(TcpCloseReason.BAD_START, null);
         } else if (known.established() && known.client() != null) {
+            client.allowHalfClosure();
             route(known.client().serverName(), false);
         } else {
             connection.reject(TcpCloseReason.BAD_START, null);

@@ -129,6 +129,7 @@ final class TcpAttempts {
                 side.reset();
             } else if (good) {
                 handshakes(target).succeeded(target, EndpointTls.isResumed(known, begunMillis));
+                side.allowHalfClosure();
                 reached();
             } else {
                 handshakes(target)

@@ -63,7 +63,7 @@ public final class TcpConnection implements OpenConnection {
     private TcpMeter meter = TcpMeter.NONE;
     private long idleNanos;
     private boolean counted;
-    /** The client has ended TLS in an orderly way before the endpoint was reached, and its data is still to be delivered. */
+    /** The client has ended TLS, by close_notify or FIN, before the endpoint was reached, and its data is still to be delivered. */
     private boolean clientEnded;
 
     private @Nullable ConnectionAdmission admission;

@@ -48,7 +48,7 @@ final class TcpRelay {
         if (tlsEnded) {
             onTlsEnded(client);
         } else if (client.inputEnded()) {
-            backend.endOutput();
+            backend.endOutput(client);
         } else if (backend.isWritable()) {
             client.setReading(true);
         }
@@ -105,7 +105,7 @@ final class TcpRelay {
     /** One side has half-closed; the other may keep sending. */
     void onInputEnded(TcpSide side) {
         if (last == null) {
-            other(side).endOutput();
+            other(side).endOutput(side);
         } else if (side == last && side.outputEnded()) {
             connection.finish(TcpCloseReason.CLOSED);
         }
@@ -125,7 +125,7 @@ final class TcpRelay {
             last = other(side);
             side.close();
             last.setReading(true);
-            last.endOutput();
+            last.endOutput(side);
         } else {
             onInputEnded(side);
         }

@@ -24,6 +24,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
     private @Nullable TcpRelay relay;
     private String name = "";
     private boolean inputEnded;
+    private boolean closeNotifyMissing;
     private boolean outputEnded;
     private boolean gone;
 
@@ -50,7 +51,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         return known;
     }
 
-    /** Enables half-close. TLS uses close_notify instead, after which no data flows. */
+    /** Reports a FIN as the end of input, so that it can be told from a reset. With TLS, call it after the handshake. */
     void allowHalfClosure() {
         channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
@@ -97,19 +98,19 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         return NettyInternals.unsent(channel());
     }
 
-    /** Shuts down output after all pending writes. */
-    void endOutput() {
+    /** Shuts down output after all pending writes, with close_notify unless {@code source} has left its own out. */
+    void endOutput(TcpSide source) {
         Channel known = channel();
         known.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
             if (sent.isSuccess()) {
-                shutdown(known);
+                shutdown(known, !source.closeNotifyMissing);
             }
         });
     }
 
-    private void shutdown(Channel known) {
+    private void shutdown(Channel known, boolean closeNotify) {
         SslHandler ssl = known.pipeline().get(SslHandler.class);
-        if (ssl != null) {
+        if (ssl != null && closeNotify) {
             ssl.closeOutbound().addListener(said -> outputIsOver());
         } else {
             ((DuplexChannel) known).shutdownOutput().addListener(done -> outputIsOver());
@@ -206,8 +207,9 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
-            inputEnded(false);
+        if (event instanceof ChannelInputShutdownEvent && !inputEnded) {
+            closeNotifyMissing = context.pipeline().get(SslHandler.class) != null;
+            inputEnded(closeNotifyMissing);
         } else if (event instanceof SslCloseCompletionEvent end && end.isSuccess()) {
             inputEnded(true);
         } else if (event == ProxiedAddresses.HeaderRead.TOLD) {
