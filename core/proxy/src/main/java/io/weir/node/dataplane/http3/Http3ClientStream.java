@@ -149,6 +149,11 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
     }
 
     @Override
+    public long unsentBytes() {
+        return response.unsent();
+    }
+
+    @Override
     public void exchangeEnded(boolean keeps) {
         exchange = null;
         served = true;
